@@ -5,6 +5,7 @@ import "C"
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"iter"
 )
@@ -168,6 +169,30 @@ type FacetValue struct {
 // Facet counts the points that have each value of a payload field. The most frequent values come first.
 func (c *Collection) Facet(ctx context.Context, request FacetPoints) ([]FacetValue, error) {
 	return converted(ctx, c.scope, request, readFacets)
+}
+
+// Bucket is a bar of a histogram: the number of values from Start up to the next multiple of the interval.
+type Bucket struct {
+	Start json.Number `json:"start"`
+	Count uint64      `json:"count"`
+}
+
+// Numbers describes the numbers in a payload field. Dates are microseconds since 1970.
+type Numbers struct {
+	// The number of values. Without any, Min and Max are empty.
+	Count uint64      `json:"count"`
+	Min   json.Number `json:"min,omitempty"`
+	Max   json.Number `json:"max,omitempty"`
+	// Empty if it is too large for a float64.
+	Sum json.Number `json:"sum,omitempty"`
+	// Those with values, ascending.
+	Buckets []Bucket `json:"buckets"`
+}
+
+// FacetNumbers returns the minimum, maximum and sum of the numbers or dates in a payload field, and with
+// an Interval a histogram.
+func (c *Collection) FacetNumbers(ctx context.Context, request FacetNumbers) (Numbers, error) {
+	return result[Numbers](ctx, c.scope, request)
 }
 
 // Commit is a commit in the change feed of a collection.

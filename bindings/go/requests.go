@@ -596,6 +596,8 @@ type ScrollPoints struct {
 	Filter Filter
 	// The payload field to sort by. Default: sort by id.
 	OrderBy *OrderBy
+	// Read in the fastest order; Offset must then come from next_page_offset.
+	AnyOrder bool
 }
 
 func (r ScrollPoints) encode(m *message) {
@@ -607,6 +609,7 @@ func (r ScrollPoints) encode(m *message) {
 	m.vectors("with_vector", r.WithVector)
 	m.filter("filter", r.Filter)
 	m.orderBy("order_by", r.OrderBy)
+	m.flag("any_order", r.AnyOrder)
 	m.close()
 }
 
@@ -1135,3 +1138,30 @@ func (r RenameCollection) encode(m *message) {
 }
 
 func (RenameCollection) operation() string { return "rename_collection" }
+
+// FacetNumbers is the request facet_numbers. Returns the minimum, the maximum, the sum and a
+// histogram of the numbers or dates in a payload field.
+type FacetNumbers struct {
+	// The name of the collection or an alias. Default: the collection whose method is called.
+	CollectionName string
+	// The payload field. Required.
+	Key string
+	// The width of a bucket, for dates in microseconds. Default: no histogram.
+	Interval float64
+	// Count dates instead of numbers; implied if the field has a datetime index.
+	Dates bool
+	// Only count points that match. Default: all points.
+	Filter Filter
+}
+
+func (r FacetNumbers) encode(m *message) {
+	m.open()
+	m.collectionName(r.CollectionName)
+	m.text("key", r.Key)
+	m.number("interval", r.Interval)
+	m.flag("dates", r.Dates)
+	m.filter("filter", r.Filter)
+	m.close()
+}
+
+func (FacetNumbers) operation() string { return "facet_numbers" }

@@ -62,6 +62,9 @@ struct Reader {
         return read::explain_query(services, view, r);
     }
     auto run(const request::FacetPoints& r) const { return read::facet_points(services, view, r); }
+    auto run(const request::FacetNumbers& r) const {
+        return read::facet_numbers(services, view, r);
+    }
     auto run(const request::QueryPoints& r) const { return read::query_points(services, view, r); }
     auto run(const request::QueryBatch& r) const {
         return read::query_batch(services, view, r.searches);

@@ -25,6 +25,7 @@ struct FlatWriter {
 
 Offset<fb::PointId> to_flat(const payload::PointId& id, FlatWriter& out);
 Offset<fb::Scalar> to_flat(const query::MatchScalar& value, FlatWriter& out);
+Offset<fb::Scalar> to_flat(const payload::Number& number, FlatWriter& out);
 Offset<fb::AliasEntry> to_flat(const Alias& alias, FlatWriter& out);
 Offset<fb::CollectionConfig> to_flat(const request::CollectionConfig& config, FlatWriter& out);
 // Points are written in columns.

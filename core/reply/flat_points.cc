@@ -263,6 +263,10 @@ Offset<fb::PointId> to_flat(const payload::PointId& id, FlatWriter& out) {
     return encode_id(out.builder, id);
 }
 
+Offset<fb::Scalar> to_flat(const payload::Number& number, FlatWriter& out) {
+    return encode_number(out.builder, number);
+}
+
 Offset<fb::Scalar> to_flat(const query::MatchScalar& value, FlatWriter& out) {
     Builder& builder = out.builder;
     if (const auto* text = std::get_if<std::string>(&value)) {

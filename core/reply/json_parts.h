@@ -9,6 +9,7 @@ namespace grape::reply {
 
 void write_json(const payload::PointId& id, base::JsonWriter& out);
 void write_json(const query::MatchScalar& value, base::JsonWriter& out);
+void write_json(const payload::Number& number, base::JsonWriter& out);
 void write_json(const ReplyPoint& point, base::JsonWriter& out);
 void write_json(const ScoredPoint& hit, base::JsonWriter& out);
 void write_json(const Alias& alias, base::JsonWriter& out);

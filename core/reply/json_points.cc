@@ -92,6 +92,10 @@ void write_json(const query::MatchScalar& value, JsonWriter& out) {
     std::visit([&out](const auto& each) { write_json(each, out); }, value);
 }
 
+void write_json(const payload::Number& number, JsonWriter& out) {
+    std::visit([&out](const auto each) { out.value(each); }, number);
+}
+
 void write_json(const ReplyPoint& point, JsonWriter& out) {
     write_point(point, nullptr, out);
 }

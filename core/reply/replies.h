@@ -295,6 +295,24 @@ struct ChangesReply {
     std::string position = {};
 };
 
+// Dates are microseconds since 1970.
+struct NumbersReply {
+    struct Bucket {
+        // the least number that belongs to the bucket
+        payload::Number start = {};
+        uint64_t count = {};
+    };
+    // number of values
+    uint64_t count = {};
+    std::optional<payload::Number> min = {};
+    std::optional<payload::Number> max = {};
+    // missing if it is too large for a 64-bit float
+    std::optional<payload::Number> sum = {};
+    // those with values, ascending
+    std::vector<Bucket> buckets = {};
+    std::optional<uint64_t> payload_reads = {};
+};
+
 void write_json(const WriteReply& in, base::JsonWriter& out);
 void write_json(const PointsReply& in, base::JsonWriter& out);
 void write_json(const ScrollReply& in, base::JsonWriter& out);
@@ -323,5 +341,7 @@ void write_json(const MatrixReply::Pair& in, base::JsonWriter& out);
 void write_json(const MatrixReply& in, base::JsonWriter& out);
 void write_json(const ChangesReply::Commit& in, base::JsonWriter& out);
 void write_json(const ChangesReply& in, base::JsonWriter& out);
+void write_json(const NumbersReply::Bucket& in, base::JsonWriter& out);
+void write_json(const NumbersReply& in, base::JsonWriter& out);
 
 }  // namespace grape::reply

@@ -232,4 +232,26 @@ Offset<fb::ChangesReply> to_flat(const ChangesReply& in, FlatWriter& out) {
     return table.Finish();
 }
 
+Offset<fb::NumberBucket> to_flat(const NumbersReply::Bucket& in, FlatWriter& out) {
+    const auto start = to_flat(in.start, out);
+    fb::NumberBucketBuilder table(out.builder);
+    table.add_start(start);
+    table.add_count(in.count);
+    return table.Finish();
+}
+
+Offset<fb::NumbersReply> to_flat(const NumbersReply& in, FlatWriter& out) {
+    const auto min = to_flat(in.min, out);
+    const auto max = to_flat(in.max, out);
+    const auto sum = to_flat(in.sum, out);
+    const auto buckets = to_flat(in.buckets, out);
+    fb::NumbersReplyBuilder table(out.builder);
+    table.add_count(in.count);
+    table.add_min(min);
+    table.add_max(max);
+    table.add_sum(sum);
+    table.add_buckets(buckets);
+    return table.Finish();
+}
+
 }  // namespace grape::reply

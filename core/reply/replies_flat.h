@@ -29,5 +29,7 @@ Offset<fb::GroupsReply> to_flat(const GroupsReply& in, FlatWriter& out);
 Offset<fb::MatrixReply> to_flat(const MatrixReply& in, FlatWriter& out);
 Offset<fb::CommitChanges> to_flat(const ChangesReply::Commit& in, FlatWriter& out);
 Offset<fb::ChangesReply> to_flat(const ChangesReply& in, FlatWriter& out);
+Offset<fb::NumberBucket> to_flat(const NumbersReply::Bucket& in, FlatWriter& out);
+Offset<fb::NumbersReply> to_flat(const NumbersReply& in, FlatWriter& out);
 
 }  // namespace grape::reply

@@ -256,4 +256,21 @@ void write_json(const ChangesReply& in, JsonWriter& out) {
     out.end_object();
 }
 
+void write_json(const NumbersReply::Bucket& in, JsonWriter& out) {
+    out.begin_object();
+    write_json(in.start, out.key("start"));
+    write_json(in.count, out.key("count"));
+    out.end_object();
+}
+
+void write_json(const NumbersReply& in, JsonWriter& out) {
+    out.begin_object();
+    write_json(in.count, out.key("count"));
+    write_json(in.min, out.key("min"));
+    write_json(in.max, out.key("max"));
+    write_json(in.sum, out.key("sum"));
+    write_json(in.buckets, out.key("buckets"));
+    out.end_object();
+}
+
 }  // namespace grape::reply

@@ -103,6 +103,11 @@ Status finish(QuantizationParams& params, const FieldPath& at) {
     return Status::make_invalid(FieldPath(at, "oversampling").say("must be at least 1"));
 }
 
+Status finish(FacetNumbers& request, const FieldPath& at) {
+    if (request.interval.value_or(1) > 0) return {};
+    return Status::make_invalid(FieldPath(at, "interval").say("must be greater than 0"));
+}
+
 Status finish(FacetPoints& request, const FieldPath&) {
     saturate(request.limit);
     return {};
@@ -115,6 +120,9 @@ Status finish(SearchMatrix& request, const FieldPath&) {
 
 Status finish(ScrollPoints& request, const FieldPath& at) {
     saturate(request.limit);
+    if (request.any_order == false) request.any_order.reset();
+    if (request.order_by && request.any_order)
+        return Status::make_invalid(FieldPath(at, "any_order").say("not allowed with order_by"));
     if (!request.order_by || !request.offset) return {};
     return Status::make_invalid(FieldPath(at, "offset")
                                     .say("not allowed with order_by; continue with "

@@ -14,6 +14,7 @@ base::Status finish(CreateCollection& request, const FieldPath& at);
 base::Status finish(UpdateCollection& request, const FieldPath& at);
 base::Status finish(PointSelection& selection, const FieldPath& at);
 base::Status finish(ScrollPoints& request, const FieldPath& at);
+base::Status finish(FacetNumbers& request, const FieldPath& at);
 base::Status finish(FacetPoints& request, const FieldPath& at);
 base::Status finish(SearchMatrix& request, const FieldPath& at);
 base::Status finish(QuantizationParams& params, const FieldPath& at);

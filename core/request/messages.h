@@ -306,6 +306,7 @@ struct GetPoints {
 
 // Returns points page by page, in the order of their ids or of a payload field.
 struct ScrollPoints {
+    static constexpr size_t first_late = 7;
     std::string collection;
     // the id to start from; not allowed with `order_by`; missing: the first id
     std::optional<payload::PointId> offset = std::nullopt;
@@ -319,6 +320,8 @@ struct ScrollPoints {
     FilterPtr filter = nullptr;
     // the payload field to sort by; missing: sort by id
     std::optional<OrderBy> order_by = std::nullopt;
+    // read in the fastest order; `offset` must then come from `next_page_offset`; missing: `false`
+    std::optional<bool> any_order = std::nullopt;
 };
 
 // Counts points.
@@ -589,6 +592,20 @@ struct RenameCollection {
     std::string new_name;
     // if a collection has the new name, delete it and take over its aliases, in the same commit
     bool replace = false;
+};
+
+// Returns the minimum, the maximum, the sum and a histogram of the numbers or dates in a payload
+// field.
+struct FacetNumbers {
+    std::string collection;
+    // the payload field
+    payload::JsonPath key;
+    // the width of a bucket, for dates in microseconds; missing: no histogram
+    std::optional<double> interval = std::nullopt;
+    // count dates instead of numbers; implied if the field has a datetime index
+    bool dates = false;
+    // only count points that match; missing: all points
+    FilterPtr filter = nullptr;
 };
 
 }  // namespace grape::request

@@ -7,15 +7,16 @@
 namespace grape::request {
 
 struct RequestBody
-    : std::variant<
-          CreateCollection, UpdateCollection, DeleteCollection, GetCollection, GetCollections,
-          CollectionExists, UpdateAliases, GetAliases, UpsertPoints, DeletePoints, UpdateVectors,
-          DeleteVectors, SetPayload, OverwritePayload, DeletePayload, ClearPayload, BatchUpdate,
-          GetPoints, ScrollPoints, CountPoints, QueryPoints, QueryBatch, FacetPoints, ExplainQuery,
-          CreateFieldIndex, DeleteFieldIndex, DatabaseInfo, Flush, Optimize, PauseBackground,
-          ResumeBackground, VerifyDatabase, BeginTransaction, CommitTransaction,
-          RollbackTransaction, SetSavepoint, RollbackToSavepoint, QueryGroups, SearchMatrix,
-          CreateVectorName, DeleteVectorName, GetChanges, EraseDeleted, RenameCollection> {
+    : std::variant<CreateCollection, UpdateCollection, DeleteCollection, GetCollection,
+                   GetCollections, CollectionExists, UpdateAliases, GetAliases, UpsertPoints,
+                   DeletePoints, UpdateVectors, DeleteVectors, SetPayload, OverwritePayload,
+                   DeletePayload, ClearPayload, BatchUpdate, GetPoints, ScrollPoints, CountPoints,
+                   QueryPoints, QueryBatch, FacetPoints, ExplainQuery, CreateFieldIndex,
+                   DeleteFieldIndex, DatabaseInfo, Flush, Optimize, PauseBackground,
+                   ResumeBackground, VerifyDatabase, BeginTransaction, CommitTransaction,
+                   RollbackTransaction, SetSavepoint, RollbackToSavepoint, QueryGroups,
+                   SearchMatrix, CreateVectorName, DeleteVectorName, GetChanges, EraseDeleted,
+                   RenameCollection, FacetNumbers> {
     GRAPE_DECLARE_VARIANT(RequestBody);
 };
 
@@ -65,6 +66,7 @@ inline constexpr Operation kOperations[] = {
     {"get_changes", Kind::read, Permission::read},
     {"erase_deleted", Kind::maintenance, Permission::manage},
     {"rename_collection", Kind::settings, Permission::manage},
+    {"facet_numbers", Kind::read, Permission::read},
 };
 
 }  // namespace grape::request

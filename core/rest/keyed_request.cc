@@ -358,6 +358,7 @@ Status Translation::store_read(Read& read, const KeySelectors& selectors) {
         if (read.offset) {
             GRAPE_ASSIGN(read.offset, request::stored_id(*read.offset, ""));
         }
+        read.any_order.reset();  // show_keys() needs the copies of an id together
         scroll_ = read;
     }
     return {};

@@ -77,6 +77,8 @@ inline constexpr Route kOperationRoutes[] = {
      ResultForm::unchanged},
     {"POST", "/collections/{collection_name}/rename", "rename_collection",
      request::Permission::manage, "", nullptr, ResultForm::unchanged},
+    {"POST", "/collections/{collection_name}/facet/numbers", "facet_numbers",
+     request::Permission::read, "", nullptr, ResultForm::unchanged},
 };
 
 }  // namespace grape::rest

@@ -60,3 +60,27 @@ def hybrid_pages_and_groups_are_those_of_one_database(folder):
                 expected, got = ([(group["id"], hits_of(group["hits"])) for group in each.send(
                     "POST", "/collections/c/points/query/groups", body).result["groups"]] for each in nodes)
                 assert got == expected and [len(hits) for _, hits in got] == [2] * min(limit, 14)
+
+
+def scans_and_facets_of_numbers_are_those_of_one_database(folder):
+    def scan(node):
+        found, page = [], {"any_order": True, "limit": 7, "offset": None}
+        while not found or page["offset"] is not None:
+            result = node.send("POST", "/collections/c/points/scroll", page).result
+            found += [each["id"] for each in result["points"]]
+            page["offset"] = result["next_page_offset"]
+        return sorted(found)
+
+    rng = random.Random(SEED)
+    points = [{"id": i, "vector": some_vector(rng), "payload": {"n": 2**54 + rng.randrange(1000)}}
+              for i in rng.sample(range(100), 100)]
+    with Server(folder) as single, Cluster(folder, 1) as cluster:
+        assert single.send("PUT", "/collections/c", {"vectors": VECTORS, "sharding_method": "custom"}).result
+        assert single.send("PUT", "/collections/c/shards", {"shard_key": "a"}).result
+        assert single.send("PUT", "/collections/c/points", {"points": points, "shard_key": "a"}).result
+        cluster.create(shard_number=3, vectors=VECTORS)
+        assert cluster[1].send("PUT", "/collections/c/points", {"points": points}).result
+        assert scan(single) == scan(cluster[1]) == list(range(100))
+        expected, got = (each.send("POST", "/collections/c/facet/numbers", {"key": "n", "interval": 256}).result
+                         for each in (single, cluster[1]))
+        assert got == expected and got["sum"] == sum(each["payload"]["n"] for each in points)

@@ -220,6 +220,7 @@ export class Calls {
   }
 
   async count_points({ filter }, name) { return { count: await this.#on(name).count(filter) }; }
+  facet_numbers({ key, ...options }, name) { return this.#on(name).facetNumbers(key, options); }
   async facet({ key, ...options }, name) { return { hits: await this.#on(name).facet(key, options) }; }
   get_changes(options, name) { return this.#on(name).changes(options); }
 

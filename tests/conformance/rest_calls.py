@@ -33,6 +33,7 @@ ROUTES = {
     "scroll_points": "POST ~/points/scroll?with_version=true",
     "count_points": "POST ~/points/count",
     "facet": "POST ~/facet",
+    "facet_numbers": "POST ~/facet/numbers",
     "get_changes": "POST ~/changes",
     "query_points": "POST ~/points/query",
     "query_batch_points": "POST ~/points/query/batch",

@@ -68,6 +68,7 @@ GAPS = [
         or (step["call"] == "get_collection" and has_member(step.get("result"), "model"))),
     Gap("change_feed", GRPC, "the messages have no change_feed_commits, and gRPC has the feed only as a stream",
         lambda step: step["call"] == "get_changes" or has_member(step["arguments"], "change_feed_commits")),
+    Gap("facet_numbers", GRPC, "no method describes numbers", lambda step: step["call"] == "facet_numbers"),
     Gap("several_collections", GRPC, "an operation of a batch cannot name a collection",
         lambda step: has_member(step["arguments"].get("operations"), "collection_name")),
     Gap("missing_point", GRPC, "no method fails for a missing point as get_point does",

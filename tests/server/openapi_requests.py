@@ -57,6 +57,7 @@ READS = [
     ("POST", f"{PLAIN}/points/scroll", {"limit": 2, "offset": 1, "with_payload": {"exclude": ["at"]}}),
     ("POST", f"{PLAIN}/points/scroll", {"order_by": "day", "with_payload": ["n"], "with_vectors": True}),
     *(("POST", f"{PLAIN}/points/count", {"filter": {"should": [each]}, "exact": True}) for each in CONDITIONS),
+    *(("POST", f"{PLAIN}/facet/numbers", {"key": key, "interval": 0.5}) for key in ("tag", "n")),
     *(("POST", f"{PLAIN}/facet", {"key": key}) for key in ("tag", "n", "yes")),
     *(("POST", f"{NAMED}/points/query", {**each, **ALL}) for each in QUERIES),
     ("POST", f"{NAMED}/points/query/batch", {"searches": QUERIES}),

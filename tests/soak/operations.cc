@@ -141,6 +141,7 @@ void add_reads(std::vector<Operation>& out) {
     add("get_points", R"("ids": [1, 2], "with_vector": true)");
     add("scroll_points", R"("order_by": {"key": "n"}, "limit": 2)");
     add("facet", R"("key": "n")");
+    add("facet_numbers", R"("key": "n", "interval": 1000)");
     add("query_batch_points", "\"searches\": [{" + query + "}, {\"query\": 2}]");
     add("query_points_groups", query + R"(, "group_by": "n", "limit": 2, "group_size": 1)");
     add("collection_exists", "");

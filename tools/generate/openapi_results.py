@@ -57,7 +57,7 @@ COMPONENTS: dict[str, Json] = {
 TYPES: dict[str, Json] = {
     "Point": ref("Point"), "Points": array(ref("Point")), "Hits": HITS, "PointId": ref("PointId"),
     "Scalar": either(TEXT, INTEGER, FLAG), "CollectionConfig": ref("CollectionSettings"),
-    "Aliases": array(record(alias_name=TEXT, collection_name=TEXT)),
+    "Aliases": array(record(alias_name=TEXT, collection_name=TEXT)), "Number": NUMBER,
 }
 # The members that the functions in comments `JSON:` write. A function without a name before it may write none.
 FUNCTIONS: dict[str, dict[str, Json]] = {

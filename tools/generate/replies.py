@@ -12,6 +12,7 @@ TYPES = {
     "Memory": "ReplyMemory", "Aliases": "std::vector<Alias>", "FieldKind": "index::field::FieldKind",
     "Schema": "request::FieldSchema", "PointId": "payload::PointId", "Scalar": "query::MatchScalar",
     "CollectionConfig": "request::CollectionConfig", "Durability": "request::Durability",
+    "Number": "payload::Number",
 }
 JSON_ENTRY = re.compile(r"(?:(\w*)=)?(\w+)(\?|\{|\(\)|\[\w+\])?|\}")
 

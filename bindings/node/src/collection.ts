@@ -8,7 +8,9 @@ import { Form } from './native.js';
 import type { PlainSearch, Reply } from './native.js';
 import type * as requests from './requests.js';
 import { readGroups, readPoints, readWritten } from './results.js';
-import type { Changes, FacetValue, Group, Hit, HitArrays, OrderedPoint, Pair, Point, Written } from './results.js';
+import type {
+  Changes, FacetValue, Group, Hit, HitArrays, Numbers, OrderedPoint, Pair, Point, Written,
+} from './results.js';
 import { plainSearch, readArrays, readHits } from './searches.js';
 import type {
   CallOptions, Columns, FieldSchema, FilterLike, Payload, PointId, PointIds, Query, WriteOptions,
@@ -247,6 +249,12 @@ export class Collection<P extends object = Payload> {
   ): Promise<FacetValue[]> {
     const body: object = { ...checked(options), key };
     return (await this.#send<{ hits: FacetValue[] }>('facet', body)).hits;
+  }
+
+  /** Returns the minimum, maximum and sum of the numbers or dates in a field, and with `interval` a histogram. */
+  async facetNumbers(key: string, options: ReadOptions<requests.FacetNumbers, 'key'> = {}): Promise<Numbers> {
+    const body: object = { ...checked(options), key };
+    return await this.#send<Numbers>('facet_numbers', body);
   }
 
   /**

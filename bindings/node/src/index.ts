@@ -15,7 +15,7 @@ export type { Bounds, ConditionJson, FilterJson, GeoPoint, Ordered } from './fil
 export { qdrantUrl } from './qdrant.js';
 export type * from './requests.js';
 export type {
-  Changes, Commit, FacetValue, Group, Hit, HitArrays, OrderedPoint, Pair, Point, StoredVector, Written,
+  Changes, Commit, FacetValue, Group, Hit, HitArrays, Numbers, OrderedPoint, Pair, Point, StoredVector, Written,
 } from './results.js';
 export { Transaction } from './transaction.js';
 export type * from './values.js';

@@ -376,6 +376,8 @@ export interface ScrollPoints {
   filter?: FilterLike;
   /** The payload field to sort by. Default: sort by id. */
   order_by?: OrderBy;
+  /** Read in the fastest order; `offset` must then come from `next_page_offset`. Default: `false`. */
+  any_order?: boolean;
 }
 
 /** Counts points. */
@@ -669,4 +671,21 @@ export interface RenameCollection {
    * Default: `false`.
    */
   replace?: boolean;
+}
+
+/**
+ * Returns the minimum, the maximum, the sum and a histogram of the numbers or dates in a payload
+ * field.
+ */
+export interface FacetNumbers {
+  /** The name of the collection or an alias. */
+  collection_name: string;
+  /** The payload field. */
+  key: string;
+  /** The width of a bucket, for dates in microseconds. Default: no histogram. */
+  interval?: number;
+  /** Count dates instead of numbers; implied if the field has a datetime index. Default: `false`. */
+  dates?: boolean;
+  /** Only count points that match. Default: all points. */
+  filter?: FilterLike;
 }

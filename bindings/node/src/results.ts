@@ -55,6 +55,18 @@ export interface Written {
 /** A value of a payload field, and the number of points that have it. */
 export interface FacetValue { value: string | number | boolean; count: number }
 
+/** Describes the numbers in a payload field. Dates are microseconds since 1970. */
+export interface Numbers {
+  /** The number of values. Without any, `min` and `max` are null. */
+  count: number;
+  min: number | bigint | null;
+  max: number | bigint | null;
+  /** Null if it is too large for a number. */
+  sum: number | bigint | null;
+  /** The histogram: how many values there are from `start` up to the next multiple of the interval. */
+  buckets: { start: number | bigint; count: number }[];
+}
+
 /** The best points with one value of a payload field. */
 export interface Group<P = Payload> {
   value: string | number;

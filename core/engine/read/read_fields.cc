@@ -78,4 +78,29 @@ Result<reply::FacetReply> facet_points(const snapshot::Services& services, const
     return out;
 }
 
+reply::NumbersReply numbers_reply(const query::facet::NumberSummary& summary) {
+    reply::NumbersReply out{summary.count(), summary.min(), summary.max(), summary.sum()};
+    for (const auto& [start, count] : summary.buckets())
+        out.buckets.push_back({query::facet::plain_number({start}), count});
+    return out;
+}
+
+Result<reply::NumbersReply> facet_numbers(const snapshot::Services& services, const ReadView& view,
+                                          const request::FacetNumbers& request) {
+    GRAPE_ASSIGN(const std::unique_ptr<ShardReader> reader,
+                 ShardReader::open(services, view, request.collection));
+    GRAPE_ASSIGN(const std::unique_ptr<query::RowFilter> filter, reader->filter(request.filter));
+    if (filter != nullptr) GRAPE_TRY(filter->settle());
+    const bool are_dates =
+        request.dates || find_own_index(*reader, request.key, {FieldKind::datetime}) != nullptr;
+    const index::field::RowBitset& rows =
+        filter != nullptr ? filter->possible() : reader->shard().live_rows();
+    query::facet::NumberSummary summary(request.interval);
+    GRAPE_ASSIGN(const uint64_t payload_reads,
+                 query::facet::add_numbers(reader->shard(), request.key, are_dates, rows, summary));
+    reply::NumbersReply out = numbers_reply(summary);
+    out.payload_reads = payload_reads + (filter != nullptr ? filter->payload_reads() : 0);
+    return out;
+}
+
 }  // namespace grape::engine::read

@@ -4,6 +4,7 @@
 
 #include "core/engine/read/read_view.h"
 #include "core/engine/snapshot/services.h"
+#include "core/query/facet/number_summary.h"
 #include "core/reply/replies.h"
 
 namespace grape::engine::read {
@@ -15,5 +16,9 @@ base::Result<reply::ScrollReply> scroll_in_order(const snapshot::Services& servi
 base::Result<reply::FacetReply> facet_points(const snapshot::Services& services,
                                              const ReadView& view,
                                              const request::FacetPoints& request);
+base::Result<reply::NumbersReply> facet_numbers(const snapshot::Services& services,
+                                                const ReadView& view,
+                                                const request::FacetNumbers& request);
+reply::NumbersReply numbers_reply(const query::facet::NumberSummary& summary);
 
 }  // namespace grape::engine::read

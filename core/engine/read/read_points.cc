@@ -11,7 +11,7 @@ using base::Status;
 
 namespace {
 
-// One page of a scroll: takes matching points in id order until the page is full.
+// One page of a scroll: takes matching points until the page is full.
 class Page {
   public:
     Page(const ShardReader& reader, const request::ScrollPoints& request, query::RowFilter* filter)
@@ -20,8 +20,8 @@ class Page {
           filter_(filter),
           list_{reader, request.with_payload, request.with_vectors} {}
 
-    // Returns false if the page was already full. This point is then the first one of the next
-    // page.
+    // Returns false if the page was already full. The next page then begins with this row, whose
+    // offset is `id`.
     Result<bool> take(uint32_t row, const payload::PointId& id) {
         GRAPE_TRY(reader_.shard().stop().check());
         if (filter_ != nullptr) {
@@ -113,6 +113,21 @@ Status scroll_rows(const ShardReader& reader, const query::RowFilter& filter,
     return {};
 }
 
+// Scrolls in the order of storage. An offset is a row, which a point keeps until it is deleted.
+Status scroll_storage(const ShardReader& reader, const query::RowFilter* filter,
+                      const std::optional<payload::PointId>& offset, Page& page) {
+    if (offset && (offset->kind() != payload::IdKind::number || offset->as_number() > UINT32_MAX))
+        return Status::make_invalid("offset: with any_order, expected a next_page_offset");
+    const index::field::RowBitset& rows =
+        filter != nullptr ? filter->possible() : reader.shard().live_rows();
+    const auto first = static_cast<uint32_t>(offset ? offset->as_number() : 0);
+    for (uint32_t row = rows.next(first); row < rows.size(); row = rows.next(row + 1)) {
+        GRAPE_ASSIGN(const bool more, page.take(row, payload::PointId::number(row)));
+        if (!more) break;
+    }
+    return {};
+}
+
 }  // namespace
 
 Result<reply::PointsReply> get_points(const snapshot::Services& services, const ReadView& view,
@@ -144,7 +159,9 @@ Result<reply::ScrollReply> scroll_points(const snapshot::Services& services, con
     const bool few =
         filter != nullptr && filter->count_max() * kSortPerPoint < reader->shard().live();
     // If there is not enough memory for the list of rows, read the ids in order instead.
-    if (few && reader->take_memory(filter->count_max() * 2 * sizeof(Point)).ok()) {
+    if (request.any_order.value_or(false)) {
+        GRAPE_TRY(scroll_storage(*reader, filter.get(), request.offset, page));
+    } else if (few && reader->take_memory(filter->count_max() * 2 * sizeof(Point)).ok()) {
         GRAPE_TRY(scroll_rows(*reader, *filter, request.offset, page));
     } else {
         GRAPE_TRY(scroll_ids(services, *reader, request.offset, page));

@@ -48,8 +48,9 @@ class ListReader {
             list_.with_payload.paths.empty())
             return std::string(payload::empty_payload());
         if (columns_) {
-            GRAPE_ASSIGN(std::optional<std::string> part, columns_->read(row));
-            if (part) return *std::move(part);
+            std::string part;
+            GRAPE_ASSIGN(const bool is_known, columns_->read(row, part));
+            if (is_known) return part;
         }
         GRAPE_ASSIGN(std::string whole, shard_.payload(row));
         if (list_.with_payload.kind == request::WithPayload::Kind::all) return whole;
@@ -120,7 +121,9 @@ Status read_lists(const snapshot::Services& services, std::span<const PointList>
 
 Result<std::vector<reply::ReplyPoint>> read_list(const snapshot::Services& services,
                                                  const PointList& list) {
+    constexpr size_t kReservedMax = 1 << 14;  // a longer list may yet be refused
     std::vector<reply::ReplyPoint> out;
+    out.reserve(std::min(list.rows.size(), kReservedMax));
     const auto take = [&out](size_t, reply::ReplyPoint&& point) {
         out.push_back(std::move(point));
     };

@@ -165,6 +165,16 @@ Status require_match_index(const snapshot::Collection& collection, const payload
     return missing_index(purpose, key.to_string(), schema);
 }
 
+Status require_number_index(const snapshot::Collection& collection, const payload::JsonPath& key,
+                            bool are_dates) {
+    using Kind = query::formula::PayloadNumber::Kind;
+    const FieldSchema* schema = schema_of(collection, key.to_string());
+    const bool is_suitable =
+        schema != nullptr && (supports_number(*schema, Kind::datetime) ||
+                              (!are_dates && supports_number(*schema, Kind::number)));
+    return is_suitable ? Status() : missing_index("key", key.to_string(), schema);
+}
+
 FilterSize size_of(const query::Filter& filter) {
     FilterSize size;
     visit_leaves(filter, "", [&size](const query::Condition& condition, const std::string&) {

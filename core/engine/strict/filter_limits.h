@@ -6,13 +6,15 @@
 
 namespace grape::engine::strict {
 
-// These three check that the collection has a suitable payload index for each field.
+// These four check that the collection has a suitable payload index for each field.
 base::Status require_indexes(const snapshot::Collection& collection, const query::Filter& filter);
 base::Status require_indexes(const snapshot::Collection& collection,
                              const query::formula::Expression& formula);
 // `purpose` is the member of the request that contains `key`.
 base::Status require_match_index(const snapshot::Collection& collection,
                                  const payload::JsonPath& key, std::string_view purpose);
+base::Status require_number_index(const snapshot::Collection& collection,
+                                  const payload::JsonPath& key, bool are_dates);
 
 struct FilterSize {
     uint64_t conditions = 0;  // without those that only contain other conditions

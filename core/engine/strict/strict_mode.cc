@@ -102,6 +102,11 @@ class CollectionCheck {
         GRAPE_TRY(check_key(r.key, "key"));
         return check_read(r.filter, r.limit);
     }
+    Status check(const request::FacetNumbers& r) {
+        if (!mode_.unindexed_filtering_retrieve)
+            GRAPE_TRY(require_number_index(collection_, r.key, r.dates));
+        return check_read(r.filter, 0);
+    }
     Status check(const request::SearchMatrix& r) {
         read_tokens_ += r.sample - 1;
         return check_read(r.filter, r.sample * r.limit);

@@ -221,13 +221,16 @@ Status Transaction::note_read(const request::RequestBody& body) {
     }
     if (const auto* r = std::get_if<request::ScrollPoints>(&body)) {
         // note_scroll() records a scroll by id afterwards, when its last id is known.
-        if (r->order_by) return note_range(r->collection, r->filter);
+        if (r->order_by || r->any_order) return note_range(r->collection, r->filter);
         return use_name(r->collection).status();
     }
     if (const auto* r = std::get_if<request::CountPoints>(&body)) {
         return note_range(r->collection, r->filter);
     }
     if (const auto* r = std::get_if<request::FacetPoints>(&body)) {
+        return note_range(r->collection, r->filter);
+    }
+    if (const auto* r = std::get_if<request::FacetNumbers>(&body)) {
         return note_range(r->collection, r->filter);
     }
     if (const auto* r = std::get_if<request::QueryPoints>(&body)) return note_query(*r);
@@ -243,7 +246,7 @@ Status Transaction::note_read(const request::RequestBody& body) {
 void Transaction::note_scroll(const request::ScrollPoints& request,
                               const reply::ScrollReply& reply) {
     const auto found = snapshot_->find(request.collection);
-    if (options_.read_only || request.order_by || !found.ok()) return;
+    if (options_.read_only || request.order_by || request.any_order || !found.ok()) return;
     reads_.add_range((*found)->collection,
                      {request.filter, request.offset, reply.next_page_offset});
 }

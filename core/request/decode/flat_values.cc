@@ -144,6 +144,11 @@ Status read(const FlatField& value, const Place& place, float& out) {
     return std::isfinite(out) ? Status() : Status::make_invalid(place.at.say("must be finite"));
 }
 
+Status read(const FlatField& value, const Place& place, double& out) {
+    out = value.number<double>();
+    return std::isfinite(out) ? Status() : Status::make_invalid(place.at.say("must be finite"));
+}
+
 Status read(const FlatField& value, const Place& place, vector::Distance& out) {
     using vector::Distance;
     return read_enum(value.number<uint8_t>(), place.at,

@@ -13,6 +13,7 @@ base::Status read(const FlatField& value, const Place& place, bool& out);
 base::Status read(const FlatField& value, const Place& place, uint32_t& out);
 base::Status read(const FlatField& value, const Place& place, uint64_t& out);
 base::Status read(const FlatField& value, const Place& place, float& out);
+base::Status read(const FlatField& value, const Place& place, double& out);
 base::Status read(const FlatField& value, const Place& place, vector::Distance& out);
 base::Status read(const FlatField& value, const Place& place, vector::Datatype& out);
 base::Status read(const FlatField& value, const Place& place, storage::Placement& out);

@@ -100,6 +100,11 @@ Status read(const Json& value, const Place& place, float& out) {
     return {};
 }
 
+Status read(const Json& value, const Place& place, double& out) {
+    GRAPE_ASSIGN(out, read_number(value, place.at));
+    return {};
+}
+
 Status read(const Json& value, const Place& place, vector::Distance& out) {
     GRAPE_ASSIGN(const size_t index,
                  read_word(value, place.at, {"Cosine", "Dot", "Euclid", "Manhattan"}));

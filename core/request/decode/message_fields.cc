@@ -138,6 +138,9 @@ std::span<const Alternative> alternatives_of<RequestBody>() {
         {.name = "rename_collection",
          .type = type_of<RenameCollection>,
          .emplace = emplace<RequestBody, RenameCollection>},
+        {.name = "facet_numbers",
+         .type = type_of<FacetNumbers>,
+         .emplace = emplace<RequestBody, FacetNumbers>},
     };
     return list;
 }

@@ -133,6 +133,8 @@ const MessageType& type_of<EraseDeleted>();
 template <>
 const MessageType& type_of<RenameCollection>();
 template <>
+const MessageType& type_of<FacetNumbers>();
+template <>
 std::span<const Alternative> alternatives_of<AliasOperation>();
 template <>
 std::span<const Alternative> alternatives_of<PointOperation>();

@@ -24,6 +24,7 @@ constexpr Field kScrollPoints[] = {
     field<&ScrollPoints::with_vectors>("with_vector", 4, {.alias = "with_vectors"}),
     field<&ScrollPoints::filter, as::Filter>("filter", 5),
     field<&ScrollPoints::order_by>("order_by", 6),
+    field<&ScrollPoints::any_order>("any_order", 7),
 };
 constexpr Field kCountPoints[] = {
     field<&CountPoints::collection, as::CollectionName>("collection_name", 0, {.mandatory = true}),
@@ -118,6 +119,13 @@ constexpr Field kGetChanges[] = {
     field<&GetChanges::from_version>("from_version", 1, {.min = 1}),
     field<&GetChanges::position, as::TextTag>("position", 2),
     field<&GetChanges::limit>("limit", 3, {.min = 1, .max = 10000}),
+};
+constexpr Field kFacetNumbers[] = {
+    field<&FacetNumbers::collection, as::CollectionName>("collection_name", 0, {.mandatory = true}),
+    field<&FacetNumbers::key, as::Path>("key", 1, {.mandatory = true}),
+    field<&FacetNumbers::interval>("interval", 2),
+    field<&FacetNumbers::dates>("dates", 3),
+    field<&FacetNumbers::filter, as::Filter>("filter", 4),
 };
 
 }  // namespace
@@ -239,6 +247,15 @@ const MessageType& type_of<SearchMatrix>() {
 template <>
 const MessageType& type_of<GetChanges>() {
     static constexpr MessageType type{.fields = kGetChanges, .finish = finisher<GetChanges>()};
+    return type;
+}
+
+template <>
+const MessageType& type_of<FacetNumbers>() {
+    static constexpr MessageType type{.fields = kFacetNumbers,
+                                      .ignored = "timeout consistency",
+                                      .unsupported = "shard_key",
+                                      .finish = finisher<FacetNumbers>()};
     return type;
 }
 

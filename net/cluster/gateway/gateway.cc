@@ -83,6 +83,8 @@ template <typename Read>
 Body read_collection(const Context& context, Read request) {
     GRAPE_ASSIGN(const Sharded all, Sharded::open(context, request.collection));
     request.collection = all.name();
+    // Replicas differ in their order of storage, and another one may get the next page.
+    if constexpr (requires { request.any_order; }) request.any_order.reset();
     GRAPE_TRY(all.check_read(request));
     request::FilterPtr none, *filter = &none;
     if constexpr (requires { request.filter; }) filter = &request.filter;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/limits.h"
+#include "core/engine/read/read_fields.h"
 #include "core/query/scalars.h"
 
 namespace grape::net::cluster::gateway {
@@ -120,6 +121,19 @@ Result<reply::FacetReply> read(const Sharded& shards, request::FacetPoints reque
     std::ranges::stable_sort(out.hits, std::greater(), &reply::FacetHit::count);
     if (out.hits.size() > limit) out.hits.resize(limit);
     return out;
+}
+
+Result<reply::NumbersReply> read(const Sharded& shards, const request::FacetNumbers& request) {
+    GRAPE_ASSIGN(Sharded::Replies replies,
+                 shards.read<reply::NumbersReply>(shards.to_all(request)));
+    query::facet::NumberSummary summary(request.interval);
+    for (host::ShardReply& each : replies) {
+        const reply::NumbersReply& part = body_of<reply::NumbersReply>(each);
+        if (part.min && part.max) summary.add_totals(part.count, *part.min, *part.max, part.sum);
+        for (const reply::NumbersReply::Bucket& bucket : part.buckets)
+            GRAPE_TRY(summary.add_to_bucket(payload::rounded(bucket.start), bucket.count));
+    }
+    return engine::read::numbers_reply(summary);
 }
 
 }  // namespace grape::net::cluster::gateway

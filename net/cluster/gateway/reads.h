@@ -16,6 +16,7 @@ base::Result<reply::PointsReply> read(const Sharded& shards, request::GetPoints 
 base::Result<reply::ScrollReply> read(const Sharded& shards, const request::ScrollPoints& request);
 base::Result<reply::CountReply> read(const Sharded& shards, const request::CountPoints& request);
 base::Result<reply::FacetReply> read(const Sharded& shards, request::FacetPoints request);
+base::Result<reply::NumbersReply> read(const Sharded& shards, const request::FacetNumbers& request);
 
 // Returns whether `a` comes first: by the values of `order` if it is not null, then by id.
 bool is_ordered_before(const reply::ReplyPoint& a, const reply::ReplyPoint& b,

@@ -24,7 +24,8 @@ struct Endpoint {
     std::string_view path;    // "/collections/{collection_name}" or "/qdrant.Points/Query"
 
     bool is_for_points() const {
-        return path.starts_with("/qdrant.Points/") || path.ends_with("/facet") ||
+        return path.starts_with("/qdrant.Points/") ||
+               path.find("/facet") != std::string_view::npos ||
                path.find("/points") != std::string_view::npos;
     }
     auto operator<=>(const Endpoint&) const = default;

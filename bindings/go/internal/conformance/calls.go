@@ -89,6 +89,7 @@ func init() {
 		"query_points_groups": on((*grape.Collection).SearchGroups, groups),
 		"search_matrix_pairs": on((*grape.Collection).NearestPairs, pairs),
 		"facet":               on((*grape.Collection).Facet, facets),
+		"facet_numbers":       on((*grape.Collection).FacetNumbers, func(found grape.Numbers) any { return found }),
 		"get_changes":         on((*grape.Collection).Changes, func(found grape.Changes) any { return found }),
 		"explain":             on((*grape.Collection).Explain, func(plan grape.JSON) any { return plan }),
 		"update_collection":   change((*grape.Collection).Update),

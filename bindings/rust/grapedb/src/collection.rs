@@ -12,7 +12,8 @@ use crate::query::{Queries, Query};
 use crate::reply::grape::fb;
 use crate::requests::*;
 use crate::results::{
-    self, Changes, FacetValue, Group, Hit, OrderedPoint, Page, Pair, Point, Written, written,
+    self, Changes, FacetValue, Group, Hit, Numbers, OrderedPoint, Page, Pair, Point, Written,
+    written,
 };
 use crate::vectors::{Columns, PointVectors, Vectors};
 
@@ -230,6 +231,12 @@ impl<'c> Collection<'c> {
     /// first.
     pub fn facet(&self, key: impl Into<String>) -> Call<'c, FacetPoints, Vec<FacetValue>> {
         self.send("facet", FacetPoints::new(key), results::facet)
+    }
+
+    /// Returns the minimum, maximum and sum of the numbers or dates in a payload field, and with an
+    /// `interval` a histogram.
+    pub fn facet_numbers(&self, key: impl Into<String>) -> Call<'c, FacetNumbers, Numbers> {
+        self.send("facet_numbers", FacetNumbers::new(key), results::numbers)
     }
 
     /// Returns the next commits from the change feed, which `change_feed_commits` enables. Does not

@@ -75,7 +75,8 @@ pub use payload::Payload;
 pub use query::{Fusion, Queries, Query, Recommend, Strategy};
 pub use requests::*;
 pub use results::{
-    Changes, Commit, FacetValue, Group, Hit, OrderedPoint, Page, Pair, Point, Written,
+    Bucket, Changes, Commit, FacetValue, Group, Hit, Numbers, OrderedPoint, Page, Pair, Point,
+    Written,
 };
 pub use stop::Stop;
 pub use transaction::Transaction;

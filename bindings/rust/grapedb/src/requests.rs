@@ -995,6 +995,7 @@ pub struct ScrollPoints {
     pub(crate) with_vector: Option<Parts>,
     pub(crate) filter: Option<Filter>,
     pub(crate) order_by: Option<OrderBy>,
+    pub(crate) any_order: Option<bool>,
 }
 
 impl Members for ScrollPoints {
@@ -1005,6 +1006,7 @@ impl Members for ScrollPoints {
         out.member("with_vector", &self.with_vector);
         out.member("filter", &self.filter);
         out.member("order_by", &self.order_by);
+        out.member("any_order", &self.any_order);
     }
 }
 
@@ -1042,6 +1044,13 @@ impl<T> Call<'_, ScrollPoints, T> {
     /// The payload field to sort by. Default: sort by id.
     pub fn order_by(mut self, value: impl Into<OrderBy>) -> Self {
         self.request.order_by = Some(value.into());
+        self
+    }
+
+    /// Read in the fastest order; `offset` must then come from `next_page_offset`. Default:
+    /// `false`.
+    pub fn any_order(mut self, value: bool) -> Self {
+        self.request.any_order = Some(value);
         self
     }
 }
@@ -2041,3 +2050,53 @@ impl<T> Call<'_, RenameCollection, T> {
 }
 
 impl Writes for RenameCollection {}
+
+/// Returns the minimum, the maximum, the sum and a histogram of the numbers or dates in a payload
+/// field.
+#[derive(Clone, Debug)]
+pub struct FacetNumbers {
+    pub(crate) key: String,
+    pub(crate) interval: Option<f64>,
+    pub(crate) dates: Option<bool>,
+    pub(crate) filter: Option<Filter>,
+}
+
+impl Members for FacetNumbers {
+    fn members(&self, out: &mut Message) {
+        out.member("key", &self.key);
+        out.member("interval", &self.interval);
+        out.member("dates", &self.dates);
+        out.member("filter", &self.filter);
+    }
+}
+
+impl FacetNumbers {
+    pub(crate) fn new(key: impl Into<String>) -> Self {
+        Self {
+            key: key.into(),
+            interval: None,
+            dates: None,
+            filter: None,
+        }
+    }
+}
+
+impl<T> Call<'_, FacetNumbers, T> {
+    /// The width of a bucket, for dates in microseconds. Default: no histogram.
+    pub fn interval(mut self, value: f64) -> Self {
+        self.request.interval = Some(value);
+        self
+    }
+
+    /// Count dates instead of numbers; implied if the field has a datetime index. Default: `false`.
+    pub fn dates(mut self, value: bool) -> Self {
+        self.request.dates = Some(value);
+        self
+    }
+
+    /// Only count points that match. Default: all points.
+    pub fn filter(mut self, value: impl Into<Filter>) -> Self {
+        self.request.filter = Some(value.into());
+        self
+    }
+}

@@ -116,6 +116,30 @@ pub struct FacetValue {
     pub points: u64,
 }
 
+/// A bar of a histogram.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Bucket {
+    /// A multiple of the interval.
+    pub start: serde_json::Number,
+    /// The number of values from there up to the next multiple.
+    pub count: u64,
+}
+
+/// Describes the numbers in a payload field. Dates are microseconds since 1970.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Numbers {
+    /// The number of values.
+    pub count: u64,
+    /// The least value, if there is one.
+    pub min: Option<serde_json::Number>,
+    /// The greatest value, if there is one.
+    pub max: Option<serde_json::Number>,
+    /// `None` if it is too large for an `f64`.
+    pub sum: Option<serde_json::Number>,
+    /// Those with values, ascending.
+    pub buckets: Vec<Bucket>,
+}
+
 /// Two points, and how similar their vectors are.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Pair {
@@ -168,6 +192,23 @@ pub(crate) fn facet(_: Collection<'_>, mut result: Value) -> Vec<FacetValue> {
         points: each["count"].as_u64().unwrap_or_default(),
         value: each["value"].take(),
     })
+}
+
+pub(crate) fn numbers(_: Collection<'_>, mut result: Value) -> Numbers {
+    let number = |value: &Value| match value {
+        Value::Number(number) => Some(number.clone()),
+        _ => None,
+    };
+    Numbers {
+        count: result["count"].as_u64().unwrap_or_default(),
+        min: number(&result["min"]),
+        max: number(&result["max"]),
+        sum: number(&result["sum"]),
+        buckets: items(&mut result["buckets"], |each| Bucket {
+            start: number(&each["start"]).unwrap_or_else(|| 0.into()),
+            count: each["count"].as_u64().unwrap_or_default(),
+        }),
+    }
 }
 
 pub(crate) fn pairs(_: Collection<'_>, mut result: Value) -> Vec<Pair> {

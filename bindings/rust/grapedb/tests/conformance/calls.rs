@@ -475,6 +475,7 @@ impl Calls {
                 let each = |each: &FacetValue| json!({"value": each.value, "count": each.points});
                 json!({"hits": found.iter().map(each).collect::<Vec<_>>()})
             }
+            "facet_numbers" => self.facet_numbers(&on, arguments)?,
             "get_changes" => {
                 let call = call!(Collection::changes(&on));
                 let call = set_options!(call, arguments, from_version: unsigned, position: text,
@@ -500,6 +501,12 @@ impl Calls {
     }
 
     /// Reads points with the iterator, or a page with an asynchronous call.
+    fn facet_numbers(&self, on: &Collection<'_>, arguments: &Value) -> Converted<Value> {
+        let call = call!(Collection::facet_numbers(on, text(&arguments["key"])?));
+        let call = set_options!(call, arguments, interval: number, dates: boolean, filter: filter);
+        Ok(numbers_json(&run!(self, call)))
+    }
+
     fn scroll(&self, on: &Collection<'_>, arguments: &Value) -> Converted<Value> {
         if let Some(by) = arguments.get("order_by") {
             let call = call!(Collection::scroll_by(on, order(by)?));

@@ -226,3 +226,9 @@ pub fn hits_json(hits: &[Hit]) -> Value {
 pub fn write_json(written: Written) -> Value {
     json!({"operation_id": written.version, "points": written.points, "repeated": written.repeated})
 }
+
+pub fn numbers_json(found: &Numbers) -> Value {
+    let bucket = |each: &Bucket| json!({"start": each.start, "count": each.count});
+    json!({"count": found.count, "min": found.min, "max": found.max, "sum": found.sum,
+           "buckets": found.buckets.iter().map(bucket).collect::<Vec<_>>()})
+}

@@ -133,6 +133,12 @@ public final class AsyncCollection {
         return session.sendAsync(here(new Options.FacetPoints(), options), Replies::facet);
     }
 
+    /** Returns the minimum, maximum and sum of the numbers or dates in a payload field, and with an
+     *  {@code interval} a histogram. */
+    public CompletableFuture<Numbers> facetNumbers(Consumer<Options.FacetNumbers> options) {
+        return session.sendAsync(here(new Options.FacetNumbers(), options), Replies::numbers);
+    }
+
     /** Returns the next commits from the change feed, which {@code changeFeedCommits} enables. Does not wait
      *  for new ones, and fails with {@code NOT_FOUND} if the next commit is no longer kept. See docs/changes.md. */
     public CompletableFuture<Changes> changes(Consumer<Options.GetChanges> options) {

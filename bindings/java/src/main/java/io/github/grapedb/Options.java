@@ -1183,6 +1183,13 @@ public final class Options {
             set("order_by", value);
             return this;
         }
+
+        /** Read in the fastest order; {@code offset} must then come from {@code
+         *  next_page_offset}. Default: {@code false}. */
+        public ScrollPoints anyOrder(boolean value) {
+            set("any_order", value);
+            return this;
+        }
     }
 
     /** Counts points. */
@@ -2192,6 +2199,45 @@ public final class Options {
          *  changes nothing. */
         public RenameCollection idempotencyKey(String key) {
             setOption("idempotency_key", key);
+            return this;
+        }
+    }
+
+    /** Returns the minimum, the maximum, the sum and a histogram of the numbers or dates in a
+     *  payload field. */
+    public static final class FacetNumbers extends Message {
+        public FacetNumbers() {
+            super("facet_numbers");
+        }
+
+        /** The name of the collection or an alias. */
+        public FacetNumbers collectionName(String value) {
+            set("collection_name", value);
+            return this;
+        }
+
+        /** The payload field. */
+        public FacetNumbers key(String value) {
+            set("key", value);
+            return this;
+        }
+
+        /** The width of a bucket, for dates in microseconds. Default: no histogram. */
+        public FacetNumbers interval(double value) {
+            set("interval", value);
+            return this;
+        }
+
+        /** Count dates instead of numbers; implied if the field has a datetime index. Default:
+         *  {@code false}. */
+        public FacetNumbers dates(boolean value) {
+            set("dates", value);
+            return this;
+        }
+
+        /** Only count points that match. Default: all points. */
+        public FacetNumbers filter(Filter filter) {
+            set("filter", filter);
             return this;
         }
     }

@@ -88,6 +88,14 @@ final class Replies {
         return Lists.map(items(result, "hits"), each -> new FacetValue(each.get("value"), (Long) each.get("count")));
     }
 
+    static Numbers numbers(Object result) {
+        Map<String, Object> members = map(result);
+        List<Bucket> buckets = Lists.map(items(result, "buckets"),
+                each -> new Bucket((Number) each.get("start"), (Long) each.get("count")));
+        return new Numbers((Long) members.get("count"), (Number) members.get("min"), (Number) members.get("max"),
+                (Number) members.get("sum"), buckets);
+    }
+
     static Changes changes(Object result) {
         return new Changes(Lists.map(items(result, "commits"), Replies::commit), (String) map(result).get("position"));
     }

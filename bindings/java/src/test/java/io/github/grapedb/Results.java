@@ -59,6 +59,13 @@ final class Results {
         if (result instanceof FacetValue facet) {
             return object("value", facet.value(), "count", facet.points());
         }
+        if (result instanceof Numbers numbers) {
+            return object("count", numbers.count(), "min", numbers.min(), "max", numbers.max(), "sum", numbers.sum(),
+                    "buckets", value(numbers.buckets()));
+        }
+        if (result instanceof Bucket bucket) {
+            return object("start", bucket.start(), "count", bucket.count());
+        }
         if (result instanceof Changes changes) {
             return object("commits", value(changes.commits()), "position", changes.position());
         }
