@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Writes grapedb/aio.py: the classes of database.py and collection.py with asynchronous methods.
 
-usage: make_async.py DATABASE.PY COLLECTION.PY OUTPUT.PY
+usage: make_async.py MODULE.PY... OUTPUT.PY
 
 A method becomes asynchronous if it waits for a reply, directly or through another method. Classes get
 the prefix `Async`.
@@ -14,8 +14,8 @@ import sys
 CLASSES = ("Database", "Collection", "Transaction", "Connection")
 # Methods of Connection that wait.
 WAITING = {"send", "read", "read_flat", "search", "call"}
-# Other packages call this, and cannot wait for it.
-NOT_ASYNC = {"__arrow_c_stream__"}
+# Other packages read these streams, and cannot wait for them.
+NOT_ASYNC = {"__arrow_c_stream__", "scan"}
 RENAMED = {"__enter__": "__aenter__", "__exit__": "__aexit__", "Iterator": "AsyncIterator",
            **{name: "Async" + name for name in CLASSES}}
 
@@ -105,9 +105,13 @@ def convert(paths):
     for path in paths:
         with open(path, encoding="utf-8") as file:
             nodes += ast.parse(file.read()).body
-    classes = [node for node in nodes if isinstance(node, ast.ClassDef) and node.name in CLASSES]
+    by_name = {node.name: node for node in nodes if isinstance(node, ast.ClassDef)}
+    classes = [node for node in by_name.values() if node.name in CLASSES]
+    for node in classes:  # The methods of its bases follow its docstring.
+        node.body[1:1] = [method for base in node.bases for method in by_name[base.id].body]
+        node.bases = []
     imports = [node for node in nodes if isinstance(node, (ast.Import, ast.ImportFrom))
-               and getattr(node, "module", "") not in ("collection", "__future__")]
+               and getattr(node, "module", "") not in ("collection", "_collection_writes", "__future__")]
     converter = MakeAsync(waiting_methods(classes))
     lines = dict.fromkeys(ast.unparse(converter.visit(node)) for node in imports)
     return "\n".join(lines), "\n\n".join(ast.unparse(converter.visit(node)) for node in classes)

@@ -279,6 +279,11 @@ class Calls:
         found = self._wait(self._on(collection_name).facet(**options))
         return {"hits": [{"value": value, "count": count} for value, count in found]}
 
+    def facet_numbers(self, collection_name, **options):
+        found = self._wait(self._on(collection_name).facet_numbers(**options))
+        return found._asdict() | {"count": found.values,
+                                  "buckets": [{"start": start, "count": count} for start, count in found.buckets]}
+
     def get_changes(self, collection_name, **options):
         commits, position = self._wait(self._on(collection_name).changes(**options))
         return {"commits": [each._asdict() for each in commits], "position": position}

@@ -34,6 +34,7 @@ UNCALLED = {
        for kind in ("", "Async") for name, test in [("ask", "questions"), ("upsert_texts", "questions"),
                                                     ("to_arrow", "tables"), ("to_pandas", "tables"),
                                                     ("set_payloads", "tables")]},
+    "Collection.scan": "is made of other requests; tests/python/scans_test.py tests it",
     "Filter.__eq__": "compares filters without a database",
     "async_qdrant_client": "has the methods of the package qdrant-client",
     "qdrant_client": "has the methods of the package qdrant-client",
@@ -69,8 +70,9 @@ def record_calls():
     public = {getattr(grapedb, name) for name in grapedb.__all__ if callable(getattr(grapedb, name))}
     names = {each.__name__ for each in public if inspect.isfunction(each)}
     for owner in filter(inspect.isclass, public):
-        names |= {record(owner, name, value) for name, value in list(vars(owner).items())
-                  if is_public(owner, name, value)}
+        members = [each for part in (owner, *owner.__bases__) if part is owner or part.__name__[0] == "_"
+                   for each in vars(part).items()]
+        names |= {record(owner, name, value) for name, value in members if is_public(owner, name, value)}
     return names
 
 

@@ -59,6 +59,10 @@ def python_members(body: list[ast.stmt], owner: str) -> Iterator[str]:
 def python_names(package: Path) -> set[str]:
     modules = {path.stem: ast.parse(path.read_bytes()).body for path in package.glob("*.py")}
     index = modules.pop("__init__")
+    classes = {node.name: node for body in modules.values() for node in body if isinstance(node, ast.ClassDef)}
+    for node in classes.values():
+        node.body += [each for base in map(ast.unparse, node.bases) if base[0] == "_" and base in classes
+                      for each in classes[base].body]
     exports = {each.asname or each.name for node in index if isinstance(node, ast.ImportFrom) for each in node.names}
     names = exports | set(python_members(index, ""))
     for module, body in modules.items():

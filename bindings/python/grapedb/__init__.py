@@ -36,9 +36,9 @@ from .errors import (BusyError as BusyError, CancelledError as CancelledError,
                      UnsupportedError as UnsupportedError)
 from .filters import Field, Filter, FilterLike as FilterLike, GeoPoint as GeoPoint
 from .qdrant import async_qdrant_client, qdrant_client
-from .results import (Changes as Changes, Commit as Commit, FacetValue as FacetValue, Group as Group, Hit,
-                      HitArrays as HitArrays, OrderedPoint, Pair as Pair, Point, Points as Points,
-                      Written as Written)
+from .results import (Bucket as Bucket, Changes as Changes, Commit as Commit, FacetValue as FacetValue,
+                      Group as Group, Hit, HitArrays as HitArrays, Numbers as Numbers, OrderedPoint, Pair as Pair,
+                      Point, Points as Points, Written as Written)
 
 open = Database
 open_async = AsyncDatabase

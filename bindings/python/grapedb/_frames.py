@@ -10,6 +10,9 @@ from typing import Any
 
 import numpy as np
 
+#: The columns of ids, scores and payloads, and those of vectors. The former can be arrays of pyarrow already.
+Named = tuple[dict[str, Any], dict[str, Any]]
+
 
 def need(module: str, extra: str = "tables") -> Any:
     """Imports an optional package."""
@@ -21,46 +24,26 @@ def need(module: str, extra: str = "tables") -> Any:
         raise
 
 
-def _add_rows(columns: dict[str, list[Any]], rows: list[dict[str, Any]], rows_before: int) -> None:
+def _columns(rows: list[dict[str, Any]]) -> dict[str, list[Any]]:
     """A column has None for each row that lacks its key."""
-    for key in dict.fromkeys(itertools.chain.from_iterable(rows)):
-        if key not in columns:
-            columns[key] = [None] * rows_before
-    for key, column in columns.items():
-        column += [row.get(key) for row in rows]
+    return {key: [row.get(key) for row in rows] for key in dict.fromkeys(itertools.chain.from_iterable(rows))}
 
 
-class Columns:
-    """Collects the values of points, page by page.
+def named(own: dict[str, Any], fields: dict[str, Any], vectors: dict[str, Any]) -> Named:
+    """Gives the columns of vectors and fields names that no other column has."""
+    values, vectors = dict(own), {f"vector.{name}" if name else "vector": each for name, each in vectors.items()}
+    for key, column in fields.items():
+        name = key
+        while name in values or name in vectors:
+            name = f"payload.{name}"
+        values[name] = column
+    return values, vectors
 
-    The points themselves would need far more memory, and the garbage collector would visit them again and again.
-    """
 
-    def __init__(self, points: Sequence[Any] = ()) -> None:
-        self._own: dict[str, list[Any]] = {"id": []}
-        self._fields: dict[str, list[Any]] = {}
-        self._vectors: dict[str, list[Any]] = {}
-        self.add(points)
-
-    def add(self, points: Sequence[Any]) -> None:
-        ids = self._own["id"]
-        _add_rows(self._fields, [each.payload for each in points], len(ids))
-        _add_rows(self._vectors, [each.vectors for each in points], len(ids))
-        ids += [each.id for each in points]
-        for name in ("score", "order_value"):
-            if points and hasattr(points[0], name):
-                self._own.setdefault(name, []).extend(getattr(each, name) for each in points)
-
-    def named(self) -> tuple[dict[str, list[Any]], dict[str, list[Any]]]:
-        """Returns the columns of ids, scores and payloads, and those of vectors."""
-        values = dict(self._own)
-        vectors = {f"vector.{name}" if name else "vector": column for name, column in self._vectors.items()}
-        for key, column in self._fields.items():
-            name = key
-            while name in values or name in vectors:
-                name = f"payload.{name}"
-            values[name] = column
-        return values, vectors
+def columns_of(points: Sequence[Any]) -> Named:
+    names = ["id", *(name for name in ("score", "order_value") if points and hasattr(points[0], name))]
+    return named({name: [getattr(each, name) for each in points] for name in names},
+                 _columns([each.payload for each in points]), _columns([each.vectors for each in points]))
 
 
 def _leaves(value: Any, path: tuple[str, ...] = ()) -> Iterator[tuple[tuple[str, ...], type]]:
@@ -86,32 +69,50 @@ def _value_array(arrow: Any, values: list[Any]) -> Any:
             return arrow.array(values)
     except (arrow.ArrowException, OverflowError):
         pass
-    return arrow.array([None if each is None else json.dumps(each, ensure_ascii=False) for each in values],
-                       arrow.json_())
+    return array_of_type(arrow, values, arrow.json_(), False)
 
 
 def _vector_array(arrow: Any, vectors: list[Any]) -> Any:
-    first, floats = next(each for each in vectors if each is not None), arrow.list_(arrow.float32())
+    first, kind = next(each for each in vectors if each is not None), arrow.list_(arrow.float32())
     if isinstance(first, dict):
-        rows = [None if each is None else {"indices": list(each), "values": list(each.values())} for each in vectors]
-        return arrow.array(rows, arrow.struct({"indices": arrow.list_(arrow.uint32()), "values": floats}))
-    if first.ndim == 2:
-        return arrow.array([None if each is None else list(each) for each in vectors], arrow.list_(floats))
-    if any(each is None for each in vectors):
-        return arrow.array(vectors, floats)
-    return arrow.FixedSizeListArray.from_arrays(np.concatenate(vectors), len(first))
+        kind = arrow.struct({"indices": arrow.list_(arrow.uint32()), "values": kind})
+    elif first.ndim == 2:
+        kind = arrow.list_(kind)
+    elif all(each is not None for each in vectors):
+        kind = arrow.list_(arrow.float32(), len(first))
+    return array_of_type(arrow, vectors, kind, True)
 
 
-def arrow_table(columns: Columns) -> Any:
+def array_of_type(arrow: Any, values: Any, kind: Any, are_vectors: bool) -> Any:
+    """`values` is a list or an array."""
+    if not isinstance(values, list):
+        if values.type == kind:
+            return values
+        values = values.to_pylist()
+    if kind == arrow.json_():
+        values = [None if each is None else json.dumps(each, ensure_ascii=False) for each in values]
+    elif are_vectors and arrow.types.is_struct(kind):
+        values = [None if each is None else {"indices": list(each), "values": list(each.values())} for each in values]
+    elif are_vectors and arrow.types.is_fixed_size_list(kind):
+        return arrow.FixedSizeListArray.from_arrays(np.concatenate(values), kind.list_size)
+    elif are_vectors and arrow.types.is_list(kind.value_type):
+        values = [None if each is None else list(each) for each in values]
+    return arrow.array(values, kind)
+
+
+def arrays(values: dict[str, Any], vectors: dict[str, Any]) -> dict[str, Any]:
     arrow = need("pyarrow")
-    values, vectors = columns.named()
-    return arrow.table({name: _value_array(arrow, each) for name, each in values.items()}
-                       | {name: _vector_array(arrow, each) for name, each in vectors.items()})
+    return ({name: _value_array(arrow, each) if isinstance(each, list) else each for name, each in values.items()}
+            | {name: _vector_array(arrow, each) for name, each in vectors.items()})
 
 
-def data_frame(columns: Columns) -> Any:
+def arrow_table(columns: Named) -> Any:
+    return need("pyarrow").table(arrays(*columns))
+
+
+def data_frame(columns: Named) -> Any:
     pandas = need("pandas")
-    values, vectors = columns.named()
+    values, vectors = columns
 
     def series(column: list[Any]) -> Any:
         """By default, a missing value or a float would turn integers into floats."""

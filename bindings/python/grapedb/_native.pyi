@@ -63,6 +63,18 @@ class Database:
                           embed: Callable[[list[str], bool], npt.NDArray[np.float32]], /) -> None: ...
     def rest(self, method: str, path: bytes, query: bytes, body: bytes, /) -> tuple[int, bytes]: ...
 
+# The values of a column: a list, or the name of a type of Arrow and its buffers.
+PageColumn: TypeAlias = list[Any] | tuple[str, list[bytes]]
+
+def read_page_as_lists(reply: Buffer, /) -> tuple[bytes, PageColumn, list[tuple[str, bytes, PageColumn]],
+                                                  list[VectorColumn], int | str | None]:
+    """Returns these parts of a scroll's reply: a uint64 for each point that never descends in the order of ids;
+    the ids; each field with the uint32 rows that have it, and its values; the vectors; the next offset."""
+
+def read_page_as_buffers(reply: Buffer, /) -> tuple[bytes, PageColumn, list[tuple[str, bytes, PageColumn]],
+                                                    list[VectorColumn], int | str | None]:
+    """Does the same, but returns buffers for the columns that have one simple type."""
+
 def make_stop() -> object:
     """Returns a token that ends calls early."""
 

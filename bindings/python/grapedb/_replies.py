@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 import numpy as np
 
 from ._native import Buffer, read_arrays
-from .results import Changes, Commit, Group, Hit, HitArrays, OrderedPoint, Point, Points, Written
+from .results import Bucket, Changes, Commit, Group, Hit, HitArrays, Numbers, OrderedPoint, Point, Points, Written
 
 if TYPE_CHECKING:
     from ._native import Columns, GroupColumns, VectorColumn
@@ -24,12 +24,12 @@ def points(reply: Buffer, columns: Columns) -> Points[Any]:
     for column in vectors:
         name, owners = column[:2]
         for point, vector in zip(found if owners is None else map(found.__getitem__, owners),
-                                 _vectors(memoryview(reply), column)):
+                                 vectors_of(memoryview(reply), column)):
             point.vectors[name] = vector
     return found
 
 
-def _vectors(reply: memoryview, column: VectorColumn) -> Iterable[Any]:
+def vectors_of(reply: memoryview, column: VectorColumn) -> Iterable[Any]:
     """Returns the vectors of a column, one for each of its points."""
     _, _, dim, size, offset, counts, indices_offset = column
     values = np.frombuffer(reply, np.float32, size, offset)
@@ -73,3 +73,8 @@ def written(result: dict[str, Any]) -> Written:
 def feed(result: dict[str, Any]) -> Changes:
     commits = [Commit(*(each[name] for name in Commit._fields)) for each in result["commits"]]
     return Changes(commits, result["position"])
+
+
+def numbers(result: dict[str, Any]) -> Numbers:
+    buckets = [Bucket(each["start"], each["count"]) for each in result["buckets"]]
+    return Numbers(result["count"], result["min"], result["max"], result["sum"], buckets)

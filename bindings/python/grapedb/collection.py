@@ -2,34 +2,32 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from types import EllipsisType
+from collections.abc import Iterator, Mapping, Sequence
+from datetime import timedelta
 from typing import Any, Literal
 
 import numpy as np
 
 from . import _replies as replies
 from . import _requests as requests
+from . import _scans as scans
 from . import _searches as searches
-from . import _tables as tables
 from . import _texts as text_search
-from ._arguments import as_list
-from ._connection import Connection
-from ._frames import Columns, arrow_table, data_frame
+from ._collection_writes import _CollectionWrites
+from ._frames import Named, arrow_table, data_frame, need
 from ._native import Buffer, encode_get, encode_search, read_groups, read_points
-from ._table_writes import TableWriter
 from ._types import (Durability, FieldType, PayloadSelection, PointId, PointIds, Prefetch, Query,
-                     Table, VectorParams, Vectors, VectorSelection)
+                     VectorParams, Vectors, VectorSelection)
 from .embedders import Reranker
-from .errors import Error, InvalidError, NotFoundError
+from .errors import Error, NotFoundError
 from .filters import FilterLike, Ordered, filter_json
-from .results import Changes, FacetValue, Group, Hit, HitArrays, OrderedPoint, Pair, Point, Points, Written
+from .results import Changes, FacetValue, Group, Hit, HitArrays, Numbers, OrderedPoint, Pair, Point, Points
 
 #: How many points `Collection.scroll()` reads at once, and how many searches `search_arrays()` sends.
 PAGE = 1000
 
 
-class Collection:
+class Collection(_CollectionWrites):
     """A collection of points. `Database.create_collection()`, `Database.collection()` and
     `Transaction.collection()` return it.
 
@@ -48,161 +46,11 @@ class Collection:
             64 bytes), the call changes nothing and returns the commit of that write.
     """
 
-    def __init__(self, connection: Connection, name: str, transaction: int | None = None) -> None:
-        self._connection = connection
-        self._transaction = transaction
-        #: The name of the collection, or an alias.
-        self.name = name
-
-    def __repr__(self) -> str:
-        return f"<grapedb.{type(self).__name__} {self.name!r}>"
-
-    def _send(self, operation: str, body: Mapping[str, Any], durability: Durability | None = None,
-              idempotency_key: str | None = None) -> Any:
-        return self._connection.send({operation: {"collection_name": self.name, **body},
-                                      "transaction": self._transaction, "guard_filters": True,
-                                      "durability": durability, "idempotency_key": idempotency_key})
+    # --- reading points ---
 
     def _read(self, operation: str, body: Mapping[str, Any]) -> Buffer:
         return self._connection.read({operation: {"collection_name": self.name, **body},
                                       "transaction": self._transaction})
-
-    def _config(self) -> Any:
-        """A transaction does not allow this request."""
-        return self._connection.send({"get_collection": {"collection_name": self.name}})["config"]
-
-    # --- writing points ---
-
-    def upsert(self, ids: PointIds | Table, vectors: Vectors | Mapping[str, Vectors] | EllipsisType | None = ...,
-               payloads: Iterable[Mapping[str, Any] | None] | Iterable[str] | Table | None = None, *,
-               id_column: str = "id",
-               mode: Literal["upsert", "insert_only", "update_only"] = "upsert",
-               if_versions: Iterable[int | None] | None = None, durability: Durability | None = None,
-               idempotency_key: str | None = None) -> Written:
-        """Inserts points. Points with the same ids are replaced, with their vectors and payloads.
-
-        >>> words.upsert([4, 5], [[1, 0], [0, 1]], [{"word": "fir"}, {"word": "yew"}])
-        Written(version=2, points=2, repeated=False)
-
-        The arguments can be columns and tables of pandas, polars, Arrow or Hugging Face, whose missing values
-        become None. Or `ids` is a whole table, also of DuckDB, or a ParquetFile: `upsert(table)`. Then `vectors`
-        and `payloads` name its columns, if they are not obvious. A whole table may be larger than the memory,
-        because it is written in parts; after an error, the earlier parts remain.
-
-        Args:
-            id_column: The column of a whole table that has the ids.
-            ids: One id for each point. If an id occurs several times, its last point is kept.
-            vectors: One row for each point. A NumPy array of the type float32, float16 or uint8 is
-                not copied. For named vectors, a dictionary: `{"image": array, "text": array}`.
-                Sparse vectors are dictionaries with the values that are not zero, such as
-                `{3: 0.5, 17: 2.0}`, and multi-vectors are two-dimensional arrays.
-                Or texts with their model: `[{"text": "...", "model": "..."}]`.
-            payloads: For each point a dictionary, or None. Values must be JSON; NumPy values, dates,
-                UUIDs and paths are converted.
-            mode: "insert_only" skips points that exist, "update_only" those that do not.
-            if_versions: For each point the version that it must have, or None. 0: the point must
-                not exist. If one differs, ConflictError is raised and nothing changes.
-        """
-        if vectors is ... or tables.is_table(ids):
-            if if_versions is not None or idempotency_key is not None:
-                raise InvalidError("if_versions, idempotency_key: not allowed with a table, which takes several writes")
-            options = {"collection_name": self.name, "id": id_column, "update_mode": mode,
-                       "transaction": self._transaction, "durability": durability}
-            writer = TableWriter(self._connection.native, options, self._config()["params"])
-            return self._connection.call(writer.write, ids, vectors, payloads)
-        body = requests.upsert_body(ids, vectors, None if payloads is None else tables.rows_of(payloads),
-                                    None if if_versions is None else as_list(if_versions, "if_versions"))
-        return replies.written(self._send("upsert_points", {**body, "update_mode": mode}, durability, idempotency_key))
-
-    def upsert_texts(self, ids: PointIds, texts: Iterable[str],
-                     payloads: Iterable[Mapping[str, Any] | None] | Table | None = None, *,
-                     durability: Durability | None = None, idempotency_key: str | None = None) -> Written:
-        """Like `upsert()`, for a collection that was created with `model` and `text_field`. Each text becomes
-        the vector of its point, and that field of its payload."""
-        settings = text_search.settings_of(self._config())
-        self._connection.call(self._connection.need_model, settings.model)
-        vectors, rows = text_search.points_of(settings, texts, payloads)
-        return self.upsert(ids, vectors, rows, durability=durability, idempotency_key=idempotency_key)
-
-    def update_vectors(self, ids: PointIds, vectors: Vectors | Mapping[str, Vectors], *,
-                       durability: Durability | None = None, idempotency_key: str | None = None
-                       ) -> Written:
-        """Replaces vectors of existing points. Their payloads and other vectors stay as they are."""
-        points = requests.rows(ids, vectors)
-        return replies.written(self._send("update_vectors", {"points": points}, durability,
-                                          idempotency_key))
-
-    def delete(self, points: PointId | PointIds | FilterLike, *, if_version: int | None = None,
-               durability: Durability | None = None, idempotency_key: str | None = None) -> Written:
-        """Deletes points by id or by filter. Ids that do not exist are ignored.
-
-        >>> words.delete(Field("word") == "oak").points
-        1
-
-        An empty filter, `{}`, deletes all points.
-        """
-        body = {**requests.selection(points), "if_version": if_version}
-        return replies.written(self._send("delete_points", body, durability, idempotency_key))
-
-    def delete_vectors(self, points: PointId | PointIds | FilterLike, names: Iterable[str], *,
-                       if_version: int | None = None, durability: Durability | None = None,
-                       idempotency_key: str | None = None) -> Written:
-        """Deletes the vectors with these names. "" is the unnamed vector."""
-        body = {**requests.selection(points), "vector": as_list(names, "names"),
-                "if_version": if_version}
-        return replies.written(self._send("delete_vectors", body, durability, idempotency_key))
-
-    # --- changing payloads ---
-
-    def set_payload(self, points: PointId | PointIds | FilterLike, payload: Mapping[str, Any], *,
-                    key: str | None = None, if_version: int | None = None,
-                    durability: Durability | None = None, idempotency_key: str | None = None
-                    ) -> Written:
-        """Sets keys in the payloads of points. Other keys stay as they are, and a key with the value
-        None is removed.
-
-        With `key`, sets them in the object at this path: `key="source.pages[]"`.
-
-        >>> words.set_payload([2], {"rank": 7})
-        Written(version=2, points=1, repeated=False)
-        """
-        body = {**requests.selection(points), "payload": payload, "key": key,
-                "if_version": if_version}
-        return replies.written(self._send("set_payload", body, durability, idempotency_key))
-
-    def set_payloads(self, table: Table, columns: Iterable[str] | None = None, *, id_column: str = "id",
-                     missing: Literal["error", "keep", "delete"] = "error", durability: Durability | None = None
-                     ) -> Written:
-        """Sets payload fields from the `columns` of a table (default: all), which is written in parts as in `upsert()`.
-        Vectors and other fields stay as they are. An unknown id raises NotFoundError. A missing value raises
-        InvalidError, unless `missing` says to "keep" the stored value or to "delete" the field."""
-        options = {"collection_name": self.name, "id": id_column, "transaction": self._transaction,
-                   "durability": durability}
-        writer = TableWriter(self._connection.native, options, self._config()["params"])
-        return self._connection.call(writer.set_payloads, table, columns, missing)
-
-    def overwrite_payload(self, points: PointId | PointIds | FilterLike, payload: Mapping[str, Any],
-                          *, if_version: int | None = None, durability: Durability | None = None,
-                          idempotency_key: str | None = None) -> Written:
-        """Replaces the payloads of points."""
-        body = {**requests.selection(points), "payload": payload, "if_version": if_version}
-        return replies.written(self._send("overwrite_payload", body, durability, idempotency_key))
-
-    def delete_payload(self, points: PointId | PointIds | FilterLike, keys: Iterable[str], *,
-                       if_version: int | None = None, durability: Durability | None = None,
-                       idempotency_key: str | None = None) -> Written:
-        """Deletes values from the payloads of points. `keys` are paths, such as "source.page"."""
-        body = {**requests.selection(points), "keys": as_list(keys, "keys"), "if_version": if_version}
-        return replies.written(self._send("delete_payload", body, durability, idempotency_key))
-
-    def clear_payload(self, points: PointId | PointIds | FilterLike, *,
-                      if_version: int | None = None, durability: Durability | None = None,
-                      idempotency_key: str | None = None) -> Written:
-        """Deletes the whole payloads of points."""
-        body = {**requests.selection(points), "if_version": if_version}
-        return replies.written(self._send("clear_payload", body, durability, idempotency_key))
-
-    # --- reading points ---
 
     def get(self, id: PointId, *, payload: PayloadSelection = True,
             vectors: VectorSelection = False) -> Point:
@@ -278,26 +126,31 @@ class Collection:
     def to_arrow(self, filter: FilterLike | None = None, *, payload: PayloadSelection = True,
                  vectors: VectorSelection = False) -> Any:
         """Returns all points of `scroll()` as a table of pyarrow, as `Points.to_arrow()` does."""
-        return arrow_table(self._all(filter, payload, vectors))
+        return arrow_table(self._all(scans.members(self.name, filter, payload, vectors), need("pyarrow")))
 
     def to_pandas(self, filter: FilterLike | None = None, *, payload: PayloadSelection = True,
                   vectors: VectorSelection = False) -> Any:
         """Returns all points of `scroll()` as a DataFrame."""
-        return data_frame(self._all(filter, payload, vectors))
+        return data_frame(self._all(scans.members(self.name, filter, payload, vectors), None))
+
+    def scan(self, filter: FilterLike | None = None, *, payload: PayloadSelection = True,
+             vectors: VectorSelection = False) -> Any:
+        """Returns a RecordBatchReader of pyarrow with the columns of `to_arrow()`, in no particular order. It needs
+        little memory, sees one state of the collection, and must be read within an hour."""
+        return scans.stream(self._connection, self._transaction, scans.members(self.name, filter, payload, vectors))
 
     def __arrow_c_stream__(self, requested_schema: object = None) -> Any:
-        """Lets DuckDB and polars read the ids and payloads."""
-        return self.to_arrow().__arrow_c_stream__(requested_schema)
+        """Lets DuckDB and polars read the ids and payloads, as `scan()` does, but sorted by id."""
+        table = (scans.stream(self._connection, None, {"collection_name": self.name}) if self._transaction is None
+                 else self.to_arrow())  # The transaction may end before the stream is read.
+        return table.__arrow_c_stream__(requested_schema)
 
-    def _all(self, filter: FilterLike | None, payload: PayloadSelection, vectors: VectorSelection) -> Columns:
-        body = {"filter": filter_json(filter), "limit": PAGE, "offset": None, **searches.parts(payload, vectors)}
-        found = Columns()
-        while True:
-            reply = self._read("scroll_points", body)
-            columns, body["offset"] = read_points(reply)
-            found.add(replies.points(reply, columns[0]))
-            if body["offset"] is None:
-                return found
+    def _all(self, members: Mapping[str, Any], arrow: Any) -> Named:
+        pager, pages = scans.Pager(members, arrow), []
+        while pager.has_more:
+            with pager.shrinking():
+                pages.append(pager.take(self._read("scroll_points", pager.members)))
+        return scans.sorted_columns(pages)
 
     def count(self, filter: FilterLike | None = None) -> int:
         """Counts the points that match the filter, or all points.
@@ -318,6 +171,21 @@ class Collection:
         """
         found = self._send("facet", {"key": key, "limit": limit, "filter": filter_json(filter)})["hits"]
         return [FacetValue(each["value"], each["count"]) for each in found]
+
+    def facet_numbers(self, key: str, interval: float | timedelta | None = None, *, dates: bool = False,
+                      filter: FilterLike | None = None) -> Numbers:
+        """Returns the minimum, maximum and sum of the numbers in a payload field, and with `interval` a histogram.
+
+        >>> words.facet_numbers("rank", 5).buckets
+        [Bucket(start=0, values=2), Bucket(start=5, values=1)]
+
+        Args:
+            dates: Count dates, as microseconds since 1970. A timedelta or an index of the type "datetime" implies it.
+        """
+        if isinstance(interval, timedelta):
+            interval, dates = interval / timedelta(microseconds=1), True
+        return replies.numbers(self._send("facet_numbers", {"key": key, "interval": interval, "dates": dates,
+                                                            "filter": filter_json(filter)}))
 
     def changes(self, position: str | None = None, *, from_version: int | None = None,
                 limit: int = 1000) -> Changes:

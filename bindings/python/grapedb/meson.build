@@ -21,12 +21,13 @@ package_module = shared_module('_native', native_sources,
   gnu_symbol_visibility: 'hidden', install_rpath: own_folder, kwargs: package_file,
 )
 
-package_files = [custom_target('aio.py', input: ['collection.py', 'database.py'], output: 'aio.py',
+package_files = [custom_target('aio.py', output: 'aio.py',
+  input: ['_collection_writes.py', 'collection.py', 'database.py'],
   command: [python, make_async, '@INPUT@', '@OUTPUT@'], depend_files: make_async, kwargs: package_file)]
 foreach name : ['__init__.py', '_arguments.py', '_connection.py', '_convert.py', '_error.py', '_frames.py',
                 '_helper.py', '_local_mode.py', '_native.pyi', '_parquet.py', '_providers.py', '_replies.py',
                 '_requests.py', '_searches.py', '_service.py', '_table_writes.py', '_tables.py', '_texts.py',
-                '_threads.py', '_types.py', 'collection.py', 'database.py',
+                '_collection_writes.py', '_scans.py', '_threads.py', '_types.py', 'collection.py', 'database.py',
                 'embedders.py', 'errors.py', 'filters.py', 'qdrant.py', 'results.py', 'py.typed']
   package_files += fs.copyfile(name, kwargs: package_file)
 endforeach

@@ -99,11 +99,11 @@ class Points(list[P], Generic[P]):
     def to_arrow(self) -> Any:
         """Returns a table of pyarrow with the columns `id`, `score`, one for each field of the payloads, and `vector` or
         `vector.NAME`. A field whose values have no common type is JSON text."""
-        return frames.arrow_table(frames.Columns(self))
+        return frames.arrow_table(frames.columns_of(self))
 
     def to_pandas(self) -> Any:
         """Returns a DataFrame with the columns of `to_arrow()`."""
-        return frames.data_frame(frames.Columns(self))
+        return frames.data_frame(frames.columns_of(self))
 
     def _rest(self) -> list[str]:
         return [f"... {len(self) - _PRINTED} more"] if len(self) > _PRINTED else []
@@ -154,6 +154,26 @@ class FacetValue(NamedTuple):
 
     value: str | int | bool
     points: int
+
+
+class Bucket(NamedTuple):
+    """A bar of a histogram: the number of values from `start` up to the next multiple of the interval."""
+
+    start: int | float
+    values: int
+
+
+class Numbers(NamedTuple):
+    """What `Collection.facet_numbers()` found. Dates are microseconds since 1970."""
+
+    #: The number of values. Without any, `min` and `max` are None.
+    values: int
+    min: int | float | None
+    max: int | float | None
+    #: None if it is too large for a float.
+    sum: int | float | None
+    #: Those with values, ascending.
+    buckets: list[Bucket]
 
 
 class Group(NamedTuple):

@@ -6,6 +6,7 @@
 #include "bindings/python/native/database.h"
 #include "bindings/python/native/points.h"
 #include "bindings/python/native/search.h"
+#include "bindings/python/native/table.h"
 
 namespace grape::python {
 namespace {
@@ -89,6 +90,8 @@ PyMethodDef functions[] = {
     {"arrow_lines", arrow_lines, METH_O, nullptr},
     {"read_points", read_reply<read_points>, METH_O, nullptr},
     {"read_groups", read_reply<read_groups>, METH_O, nullptr},
+    {"read_page_as_lists", read_reply<read_page_as_lists>, METH_O, nullptr},
+    {"read_page_as_buffers", read_reply<read_page_as_buffers>, METH_O, nullptr},
     {"read_arrays", read_reply<read_arrays>, METH_O, nullptr},
     {"encode_get", reinterpret_cast<PyCFunction>(reinterpret_cast<void (*)()>(encode_get)),
      METH_FASTCALL, nullptr},

@@ -54,25 +54,6 @@ Ref make_text(const flatbuffers::String& text) {
     return Ref(PyUnicode_FromStringAndSize(text.c_str(), static_cast<Py_ssize_t>(text.size())));
 }
 
-Ref make_id(const fb::PointId& id) {
-    if (id.kind() == fb::IdKind::NUMBER) return Ref(PyLong_FromUnsignedLongLong(id.number()));
-    if (id.kind() == fb::IdKind::TEXT) return make_text(*id.text());
-    char text[36];
-    size_t at = 0;
-    for (const uint64_t half : {id.uuid()->high(), id.uuid()->low()}) {
-        for (int shift = 60; shift >= 0; shift -= 4) {
-            if (at == 8 || at == 13 || at == 18 || at == 23) text[at++] = '-';
-            text[at++] = "0123456789abcdef"[half >> shift & 15];
-        }
-    }
-    return Ref(PyUnicode_FromStringAndSize(text, sizeof(text)));
-}
-
-Ref make_id(const fb::Points& points, uint32_t i) {
-    if (points.numbers() == nullptr) return make_id(*points.ids()->Get(i));
-    return Ref(PyLong_FromUnsignedLongLong(points.numbers()->Get(i)));
-}
-
 // Returns a list of the payloads, or None if the reply has none.
 Ref make_payloads(const fb::Points& points) {
     if (points.payloads() == nullptr) return Ref::borrow(Py_None);
@@ -161,9 +142,7 @@ Ref make_points(const fb::Points& points) {
 Ref make_columns(const fb::Points& points, const char* reply) {
     const Ref list = make_points(points);
     if (!list) return {};
-    const Ref vectors = convert(points.vectors(), [&](const fb::ReplyVectorColumn* column) {
-        return make_vector_column(*column, reply).release();
-    });
+    const Ref vectors = make_vector_columns(points, reply);
     return Ref(vectors ? PyTuple_Pack(2, list.get(), vectors.get()) : nullptr);
 }
 
@@ -201,6 +180,36 @@ Ref make_group(const fb::Group& group, const char* reply) {
 }
 
 }  // namespace
+
+std::array<char, 36> uuid_text(const fb::Uuid& uuid) {
+    constexpr uint8_t kPlaces[] = {0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34};
+    std::array<char, 36> text;
+    text.fill('-');
+    for (size_t i = 0; i < std::size(kPlaces); ++i) {
+        const uint64_t byte = (i < 8 ? uuid.high() : uuid.low()) >> (56 - i % 8 * 8);
+        text[kPlaces[i]] = "0123456789abcdef"[byte >> 4 & 15];
+        text[kPlaces[i] + 1U] = "0123456789abcdef"[byte & 15];
+    }
+    return text;
+}
+
+Ref make_id(const fb::PointId& id) {
+    if (id.kind() == fb::IdKind::NUMBER) return Ref(PyLong_FromUnsignedLongLong(id.number()));
+    if (id.kind() == fb::IdKind::TEXT) return make_text(*id.text());
+    const auto text = uuid_text(*id.uuid());
+    return Ref(PyUnicode_FromStringAndSize(text.data(), std::ssize(text)));
+}
+
+Ref make_id(const fb::Points& points, uint32_t i) {
+    if (points.numbers() == nullptr) return make_id(*points.ids()->Get(i));
+    return Ref(PyLong_FromUnsignedLongLong(points.numbers()->Get(i)));
+}
+
+Ref make_vector_columns(const fb::Points& points, const char* reply) {
+    return convert(points.vectors(), [&](const fb::ReplyVectorColumn* column) {
+        return make_vector_column(*column, reply).release();
+    });
+}
 
 Ref read_groups(const grape_buffer& buffer) {
     const auto* reply = fb::GetReply(buffer.data)->body_as_GroupsReply();

@@ -1,0 +1,244 @@
+"""Reads all points of a collection, as a table or as a stream of Arrow's batches.
+
+A *part* is what one page has of a column: a list, or an array of pyarrow if its values have one simple type.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+import numpy as np
+import numpy.typing as npt
+
+from . import _frames as frames
+from . import _replies as replies
+from ._native import Buffer, read_page_as_buffers, read_page_as_lists
+from ._searches import parts
+from ._types import PayloadSelection, VectorSelection
+from .errors import Error, InvalidError, LimitError, NoMemoryError
+from .filters import FilterLike, filter_json
+
+if TYPE_CHECKING:
+    from ._connection import Connection
+
+_ROWS_MIN, _ROWS_MAX = 1000, 8000
+_GROWS_BELOW_BYTES = 1 << 19
+_STREAM_TIMEOUT_MS = 3_600_000  # the most that a transaction may have
+
+Positions = npt.NDArray[np.intp]
+Key = tuple[str, str]  # "id", "field" or "vector", and a name
+_ID = ("id", "")
+
+
+def members(collection: str, filter: FilterLike | None, payload: PayloadSelection,
+            vectors: VectorSelection) -> dict[str, Any]:
+    """Returns the members of a scroll in the order of storage."""
+    return {"collection_name": collection, "any_order": True, "filter": filter_json(filter), **parts(payload, vectors)}
+
+
+class Page(NamedTuple):
+    #: Numbers that ascend with the ids, but can be equal for different ids.
+    ranks: npt.NDArray[np.uint64]
+    parts: dict[Key, Any]
+    #: The rows that have each field or vector.
+    rows: dict[Key, npt.NDArray[np.uint32]]
+
+    def part(self, key: Key) -> Any:
+        return self.parts[key] if key in self.parts else [None] * len(self.ranks)
+
+
+class Pager:
+    """Has the members of the next request of a scroll, and converts its reply. Small pages grow."""
+
+    def __init__(self, members: Mapping[str, Any], arrow: Any) -> None:
+        self.members: dict[str, Any] = {**members, "limit": _ROWS_MIN, "offset": None}
+        self.has_more = True
+        self._arrow, self._rows_max = arrow, _ROWS_MAX
+
+    @contextlib.contextmanager
+    def shrinking(self) -> Iterator[None]:
+        """Strict mode or a limit of memory may refuse a page that has grown."""
+        try:
+            yield
+        except (InvalidError, LimitError, NoMemoryError):
+            if self.members["limit"] == _ROWS_MIN:
+                raise
+            self.members["limit"] = self._rows_max = _ROWS_MIN
+
+    def take(self, reply: Buffer) -> Page:
+        ranks, ids, fields, vectors, offset = (read_page_as_buffers if self._arrow else read_page_as_lists)(reply)
+        size = 2 * self.members["limit"] if len(memoryview(reply)) < _GROWS_BELOW_BYTES else self.members["limit"] // 2
+        self.members |= {"offset": offset, "limit": min(max(size, _ROWS_MIN), self._rows_max)}
+        self.has_more = offset is not None
+        page = Page(np.frombuffer(ranks, np.uint64), {}, {})
+        count = len(page.ranks)
+        page.parts[_ID] = self._part(ids, count)
+        for name, rows, values in fields:
+            page.parts["field", name] = self._part(values, count)
+            page.rows["field", name] = np.frombuffer(rows, np.uint32)
+        for column in vectors:
+            owners = range(count) if column[1] is None else column[1]
+            found = dict(zip(owners, replies.vectors_of(memoryview(reply), column), strict=True))
+            page.parts["vector", column[0]] = list(map(found.get, range(count)))
+            page.rows["vector", column[0]] = np.array(owners, np.uint32)
+        return page
+
+    def _part(self, values: Any, count: int) -> Any:
+        if isinstance(values, list):
+            return values
+        arrow = self._arrow
+        return arrow.Array.from_buffers(arrow.type_for_alias(values[0]), count, list(map(arrow.py_buffer, values[1])))
+
+
+def _as_list(part: Any) -> list[Any]:
+    return part if isinstance(part, list) else list(part.to_pylist())
+
+
+def _joined(pages: list[Page], key: Key) -> Any:
+    """Returns the whole column, as an array of pyarrow if all parts are such arrays of one type."""
+    parts = [page.parts[key] for page in pages if key in page.parts]
+    types = {getattr(each, "type", None) for each in parts}
+    if None in types or len(types) > 1 or sum(each.get_total_buffer_size() for each in parts) >= 2**31:
+        return list(itertools.chain.from_iterable(_as_list(page.part(key)) for page in pages))
+    arrow = frames.need("pyarrow")
+    return arrow.concat_arrays([page.parts[key] if key in page.parts else arrow.nulls(len(page.ranks), *types)
+                                for page in pages])
+
+
+def _order_of(ranks: npt.NDArray[np.uint64], ids: Any) -> Positions:
+    """Returns the positions of the ids in ascending order. An id that was written meanwhile can come twice."""
+    order = np.argsort(ranks)
+    if np.diff(ranks[order]).all():
+        return order
+    if isinstance(ids, list):
+        places = {each: i for i, each in enumerate(zip(ranks.tolist(), ids, strict=True))}
+        return np.array([places[each] for each in sorted(places)], np.intp)
+    arrow, compute = frames.need("pyarrow"), frames.need("pyarrow.compute")
+    found = compute.sort_indices(arrow.table({"rank": ranks, "id": ids}), [("rank", "ascending"), ("id", "ascending")])
+    ids = ids.take(found)
+    is_last = np.append(np.asarray(compute.not_equal(ids[1:], ids[:-1]), bool), True)
+    return np.asarray(found, np.intp).compress(is_last)
+
+
+def sorted_columns(pages: list[Page]) -> frames.Named:
+    """Returns the columns as if the points had come in the order of their ids."""
+    ids = _joined(pages, _ID) if any(len(page.ranks) for page in pages) else []
+    order = _order_of(np.concatenate([page.ranks for page in pages]), ids)
+    places = np.full(len(ids), len(ids))
+    places[order] = np.arange(len(order))
+    first_place: dict[Key, int] = {}
+    for page in pages:
+        for key, rows in page.rows.items():
+            first_place[key] = min(first_place.get(key, len(ids)), int(places[rows].min()))
+        places = places[len(page.ranks):]
+
+    def taken(column: Any) -> Any:
+        return list(map(column.__getitem__, order.tolist())) if isinstance(column, list) else column.take(order)
+
+    keys = sorted((key for key in first_place if first_place[key] < len(ids)), key=lambda key: (first_place[key], key))
+    return _named({_ID: taken(ids)} | {key: taken(_joined(pages, key)) for key in keys})
+
+
+def _named(columns: dict[Key, Any]) -> frames.Named:
+    fields, vectors = ({key[1]: each for key, each in columns.items() if key[0] == kind}
+                       for kind in ("field", "vector"))
+    return frames.named({"id": columns[_ID]}, fields, vectors)
+
+
+def _shapes(value: Any, path: tuple[str | None, ...] = ()) -> Iterator[object]:
+    """Yields all that the type of a column can depend on."""
+    size = (value < 0, abs(value) > 2**53, value >= 2**63) if isinstance(value, int) else None
+    yield path, type(value), size
+    if isinstance(value, dict):
+        for key, each in value.items():
+            yield from _shapes(each, (*path, key))
+    elif isinstance(value, list):
+        for each in value:
+            yield from _shapes(each, (*path, None))
+
+
+class _Samples:
+    """Keeps few values of each column, which give it the same type as all of them."""
+
+    def __init__(self) -> None:
+        self.values: dict[Key, list[Any]] = {_ID: []}
+        self._shapes: dict[Key, set[object]] = {_ID: set()}
+        self._counts: dict[Key, int] = {}
+        self._rows = 0
+
+    def add(self, page: Page) -> None:
+        self._rows += len(page.ranks)
+        for key in [_ID, *sorted(page.rows, key=lambda key: (page.rows[key][0], key))]:
+            part, known = page.parts[key], self._shapes.setdefault(key, set())
+            if key[0] == "vector":
+                self.values.setdefault(key, [part[page.rows[key][0]]])
+                self._counts[key] = self._counts.get(key, 0) + len(page.rows[key])
+                continue
+            if not isinstance(part, list):
+                part = frames.need("pyarrow.compute").min_max(part).as_py().values()
+            for each in part:
+                if not known.issuperset(shapes := set(_shapes(each))):
+                    known |= shapes
+                    self.values.setdefault(key, []).append(each)
+
+    def table(self) -> Any:
+        """Returns an empty table with the columns in the order of `keys()`."""
+        gaps = {key: [None] * (count < self._rows) for key, count in self._counts.items()}
+        values, vectors = _named({key: each + gaps.get(key, []) for key, each in self.values.items()})
+        return frames.need("pyarrow").table({name: each[:0] for name, each in frames.arrays(values, vectors).items()})
+
+    def keys(self) -> list[Key]:
+        return sorted(self.values, key=lambda key: key[0] == "vector")
+
+
+def _pages(read: Callable[[Mapping[str, Any]], Buffer], pager: Pager) -> Iterator[Page]:
+    while pager.has_more:
+        page = None
+        with pager.shrinking():
+            page = pager.take(read(pager.members))
+        if page is not None:
+            yield page
+
+
+@contextlib.contextmanager
+def _one_state(connection: Connection, given: int | None) -> Iterator[Callable[[Mapping[str, Any]], Buffer]]:
+    """Gives a function that reads pages in the given transaction, or in a new one."""
+    begin = {"begin_transaction": {"read_only": True, "timeout_ms": _STREAM_TIMEOUT_MS}}
+    transaction = connection.send(begin)["transaction"] if given is None else given
+    try:
+        yield lambda page: connection.read({"scroll_points": page, "transaction": transaction})
+    finally:
+        with contextlib.suppress(Error):  # The database may be closed.
+            if given is None:
+                connection.send({"rollback_transaction": {}, "transaction": transaction})
+
+
+def _schema_and_batches(connection: Connection, transaction: int | None, members: Mapping[str, Any]) -> Iterator[Any]:
+    """Payloads have no schema, so this reads the points twice: for the types, and for the values."""
+    arrow, samples = frames.need("pyarrow"), _Samples()
+    with contextlib.ExitStack() as state:
+        read = state.enter_context(_one_state(connection, transaction))
+        pages: Iterable[Page] = []
+        for number, page in enumerate(_pages(read, Pager(members, arrow))):
+            samples.add(page)
+            pages = [page] if number == 0 else _pages(read, Pager(members, arrow))
+        if isinstance(pages, list):  # The only page is still here.
+            state.close()
+        schema, keys = samples.table().schema, samples.keys()
+        yield schema
+        for page in pages:
+            if not page.parts.keys() <= set(keys):
+                raise InvalidError("the transaction has added a field or a vector during its scan")
+            columns = [frames.array_of_type(arrow, page.part(key), kind, key[0] == "vector")
+                       for key, kind in zip(keys, schema.types, strict=True)]
+            if len(page.ranks):
+                yield arrow.RecordBatch.from_arrays(columns, schema=schema)
+
+
+def stream(connection: Connection, transaction: int | None, members: Mapping[str, Any]) -> Any:
+    """Returns a RecordBatchReader. `members` are those of the request scroll_points."""
+    batches = _schema_and_batches(connection, transaction, members)
+    return frames.need("pyarrow").RecordBatchReader.from_batches(next(batches), batches)
