@@ -187,8 +187,9 @@ def copies_and_snapshots_leave_room_for_the_log(folder):
         with Cluster(folder, size=2) as cluster:
             cluster.create(replication_factor=1)
             assert [each["peer_id"] for each in cluster.replicas()] == [1]
+            # Below 1 MiB, payloads stay in the store. A copy would only link their files.
             points = [{"id": i, "vector": [1, 1], "payload": {"text": random.randbytes(50_000).hex()}}
-                      for i in range(80)]
+                      for i in range(9)]
             assert cluster[1].send("PUT", "/collections/c/points", {"points": points}).result
             snapshot = take_snapshot(cluster[2], "")
 
@@ -196,8 +197,7 @@ def copies_and_snapshots_leave_room_for_the_log(folder):
             leave_free(snapshots, (512 << 20) + len(snapshot) * 3 // 2)
             assert is_refused(cluster[2].send("POST", "/snapshots"), b"snapshots_path")
             assert is_refused(restore(cluster[2], "d", snapshot), b"snapshots_path")
-            # The copy links payload files, so only the log's reserve of 128 MiB is sure to be needed.
-            leave_free(disk, 127 << 20)
+            leave_free(disk, (128 << 20) + 400_000)  # the log's reserve, and less than the payloads
             assert is_refused(cluster[2].send("POST", "/snapshots"), b"source of the copy")
     finally:
         subprocess.run(["umount", "--lazy", disk, snapshots], check=True)
