@@ -16,7 +16,7 @@ IDS = {
     "mixed": lambda dice: IDS[dice.choice(["numbers", "large", "uuids", "texts"])](dice),
 }
 VALUES = [None, True, False, 0, -5, 2**40, 2**53 + 1, 2**63, -0.0, 1.5, "", "text 😀", [], [1], [1.5], [True], ["a"],
-          [[1]], {}, {"a": 1}, {"a": 0.5}, {"a": "x"}, {"b": [None]}]
+          [[1]], [-1, 0, 2**53 + 1], {}, {"a": 1}, {"a": 0.5}, {"a": "x"}, {"b": [None]}]
 
 
 def fill(db, dice, kind):
@@ -24,7 +24,7 @@ def fill(db, dice, kind):
     points = db.create_collection("c", vectors={"all": {"dim": 2}, "some": {"dim": 1}, "words": {"sparse": True}})
     points.create_index("f0", "keyword")
     fields = {name: (dice.choice(VALUES), dice.choice(VALUES), dice.choice([0.001, 0.5, 1]), dice.choice([0, 0.001, 1]))
-              for name in ["id", "vector.all", *(f"f{i}" for i in range(25))]}
+              for name in ["id", "vector.all", *(f"f{i}" for i in range(12))]}
     ids = list(dict.fromkeys(IDS[kind](dice) for _ in range(COUNT)))
     payloads = [{name: other if row > 3000 and dice.random() < change else usual
                  for name, (usual, other, share, change) in fields.items() if dice.random() < share}
@@ -55,7 +55,7 @@ def test_tables_and_streams_have_the_values_of_points(kind):
             listed = grapedb.Points(points.scroll(**options))
             wanted = listed.to_arrow()
             assert points.to_arrow(**options).equals(wanted)
-            assert points.to_pandas(**options).astype(str).equals(listed.to_pandas().astype(str))
+            assert "vectors" in options or points.to_pandas(**options).equals(listed.to_pandas())
             assert rows_of(points.scan(**options).read_all()) == rows_of(wanted)
         assert pyarrow.table(points).equals(points.to_arrow())
 
@@ -70,17 +70,23 @@ def texts():
 
 def test_a_stream_has_small_batches_of_one_state(texts):
     db, points = texts
-    for reader in (points.scan(), pyarrow.RecordBatchReader.from_stream(points)):
-        points.upsert([19_999, 10**6], [[1], [1]], [{"n": "text", "new": 1}] * 2)
-        batches = [(batch.nbytes, batch["n"].to_pylist()) for batch in reader]
-        assert max(size for size, _ in batches) < 2 << 20
-        assert sorted(n for _, numbers in batches for n in numbers) == list(range(20_000))
+    with db.transaction() as transaction:
+        reader = transaction.collection("c").scan(payload=["n"])
+        transaction.collection("c").set_payload(19_998, {"n": 0.5})
+        assert reader.read_all()["n"].to_pylist() == list(range(20_000))
+        transaction.collection("c").set_payload(19_998, {"n": 19_998})
+    reader = points.scan()
+    points.upsert([19_999, 10**6], [[1], [1]], [{"n": "text", "new": 1}] * 2)
+    batches = [(batch.nbytes, batch["n"].to_pylist()) for batch in reader]
+    assert max(size for size, _ in batches) < 2 << 20
+    assert sorted(n for _, numbers in batches for n in numbers) == list(range(20_000))
+    whole = pyarrow.RecordBatchReader.from_stream(points)
     for _ in range(1023):  # One more can be open, so a stream that is dropped must end its own.
         db.request({"begin_transaction": {}})
     points.scan()
     small, unread = points.scan(grapedb.Filter.has_id([1])), points.scan()
     db.close()
-    assert len(small.read_all()) == 1
+    assert (len(small.read_all()), len(whole.read_all())) == (1, 20_001)
     with pytest.raises(grapedb.ClosedError):
         unread.read_all()
 

@@ -156,7 +156,8 @@ def _shapes(value: Any, path: tuple[str | None, ...] = ()) -> Iterator[object]:
         for key, each in value.items():
             yield from _shapes(each, (*path, key))
     elif isinstance(value, list):
-        for each in value:
+        is_plain = len(value) > 2 and set(map(type, value)) in ({int}, {float}, {str})
+        for each in (min(value), max(value)) if is_plain else value:
             yield from _shapes(each, (*path, None))
 
 
@@ -204,23 +205,22 @@ def _pages(read: Callable[[Mapping[str, Any]], Buffer], pager: Pager) -> Iterato
 
 
 @contextlib.contextmanager
-def _one_state(connection: Connection, given: int | None) -> Iterator[Callable[[Mapping[str, Any]], Buffer]]:
-    """Gives a function that reads pages in the given transaction, or in a new one."""
+def _one_state(connection: Connection) -> Iterator[Callable[[Mapping[str, Any]], Buffer]]:
+    """Gives a function that reads pages in a new transaction."""
     begin = {"begin_transaction": {"read_only": True, "timeout_ms": _STREAM_TIMEOUT_MS}}
-    transaction = connection.send(begin)["transaction"] if given is None else given
+    transaction = connection.send(begin)["transaction"]
     try:
         yield lambda page: connection.read({"scroll_points": page, "transaction": transaction})
     finally:
         with contextlib.suppress(Error):  # The database may be closed.
-            if given is None:
-                connection.send({"rollback_transaction": {}, "transaction": transaction})
+            connection.send({"rollback_transaction": {}, "transaction": transaction})
 
 
-def _schema_and_batches(connection: Connection, transaction: int | None, members: Mapping[str, Any]) -> Iterator[Any]:
+def _schema_and_batches(connection: Connection, members: Mapping[str, Any]) -> Iterator[Any]:
     """Payloads have no schema, so this reads the points twice: for the types, and for the values."""
     arrow, samples = frames.need("pyarrow"), _Samples()
     with contextlib.ExitStack() as state:
-        read = state.enter_context(_one_state(connection, transaction))
+        read = state.enter_context(_one_state(connection))
         pages: Iterable[Page] = []
         for number, page in enumerate(_pages(read, Pager(members, arrow))):
             samples.add(page)
@@ -230,15 +230,14 @@ def _schema_and_batches(connection: Connection, transaction: int | None, members
         schema, keys = samples.table().schema, samples.keys()
         yield schema
         for page in pages:
-            if not page.parts.keys() <= set(keys):
-                raise InvalidError("the transaction has added a field or a vector during its scan")
+            assert page.parts.keys() <= set(keys)
             columns = [frames.array_of_type(arrow, page.part(key), kind, key[0] == "vector")
                        for key, kind in zip(keys, schema.types, strict=True)]
             if len(page.ranks):
                 yield arrow.RecordBatch.from_arrays(columns, schema=schema)
 
 
-def stream(connection: Connection, transaction: int | None, members: Mapping[str, Any]) -> Any:
+def stream(connection: Connection, members: Mapping[str, Any]) -> Any:
     """Returns a RecordBatchReader. `members` are those of the request scroll_points."""
-    batches = _schema_and_batches(connection, transaction, members)
+    batches = _schema_and_batches(connection, members)
     return frames.need("pyarrow").RecordBatchReader.from_batches(next(batches), batches)

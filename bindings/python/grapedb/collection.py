@@ -135,15 +135,15 @@ class Collection(_CollectionWrites):
 
     def scan(self, filter: FilterLike | None = None, *, payload: PayloadSelection = True,
              vectors: VectorSelection = False) -> Any:
-        """Returns a RecordBatchReader of pyarrow with the columns of `to_arrow()`, in no particular order. It needs
-        little memory, sees one state of the collection, and must be read within an hour."""
-        return scans.stream(self._connection, self._transaction, scans.members(self.name, filter, payload, vectors))
+        """Returns a RecordBatchReader of pyarrow with the columns of `to_arrow()`, in no particular order. It sees
+        one state of the collection. Outside a transaction it needs little memory, and must be read within an hour."""
+        if self._transaction is not None:  # Later pages would show its own writes.
+            return self.to_arrow(filter, payload=payload, vectors=vectors).to_reader()
+        return scans.stream(self._connection, scans.members(self.name, filter, payload, vectors))
 
     def __arrow_c_stream__(self, requested_schema: object = None) -> Any:
-        """Lets DuckDB and polars read the ids and payloads, as `scan()` does, but sorted by id."""
-        table = (scans.stream(self._connection, None, {"collection_name": self.name}) if self._transaction is None
-                 else self.to_arrow())  # The transaction may end before the stream is read.
-        return table.__arrow_c_stream__(requested_schema)
+        """Lets DuckDB and polars read the ids and payloads."""
+        return self.to_arrow().__arrow_c_stream__(requested_schema)
 
     def _all(self, members: Mapping[str, Any], arrow: Any) -> Named:
         pager, pages = scans.Pager(members, arrow), []
