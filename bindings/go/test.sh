@@ -14,6 +14,7 @@ export CGO_LDFLAGS=-L$libraries
 # Public functions that no case of tests/conformance calls.
 declare -A uncalled=(
     [RegisterEmbedder]="takes a function; embedders_test.go tests it"
+    [IsStopped]="is for embedders; embedders_test.go tests it"
     [Transaction]="repeats a function; concurrency_test.go tests it"
     [ServeHTTP]="answers HTTP requests; database_test.go tests it"
     [Health]="is not a request; key_test.go tests it"

@@ -191,14 +191,21 @@ def copies_and_snapshots_leave_room_for_the_log(folder):
             points = [{"id": i, "vector": [1, 1], "payload": {"text": random.randbytes(50_000).hex()}}
                       for i in range(9)]
             assert cluster[1].send("PUT", "/collections/c/points", {"points": points}).result
+            cluster.kill(1)  # The store's estimate of its size leaves out what is only in its log.
+            cluster.start(1)
+            wait_until(lambda: cluster[2].send("GET", "/collections/c").status == 200)
             snapshot = take_snapshot(cluster[2], "")
 
             # This is enough for one more copy of the data, but not for two.
             leave_free(snapshots, (512 << 20) + len(snapshot) * 3 // 2)
             assert is_refused(cluster[2].send("POST", "/snapshots"), b"snapshots_path")
             assert is_refused(restore(cluster[2], "d", snapshot), b"snapshots_path")
-            leave_free(disk, (128 << 20) + 400_000)  # the log's reserve, and less than the payloads
-            assert is_refused(cluster[2].send("POST", "/snapshots"), b"source of the copy")
+
+            def is_refused_by_the_source():
+                leave_free(disk, (128 << 20) + 400_000)  # the log's reserve, and less than the payloads
+                return is_refused(cluster[2].send("POST", "/snapshots"), b"source of the copy")
+
+            wait_until(is_refused_by_the_source)  # The removal of an earlier copy may free more.
     finally:
         subprocess.run(["umount", "--lazy", disk, snapshots], check=True)
 

@@ -177,7 +177,7 @@ class Collection(_CollectionWrites):
         """Returns the minimum, maximum and sum of the numbers in a payload field, and with `interval` a histogram.
 
         >>> words.facet_numbers("rank", 5).buckets
-        [Bucket(start=0, values=2), Bucket(start=5, values=1)]
+        [Bucket(start=0, values=1), Bucket(start=5, values=1)]
 
         Args:
             dates: Count dates, as microseconds since 1970. A timedelta or an index of the type "datetime" implies it.

@@ -112,8 +112,10 @@ Ref make_fields(const fb::Points& points, bool wants_buffers) {
         const auto& [key, cells] = *next++;
         const Ref rows = bytes_of(cells.rows);
         const Ref values = rows ? make_field(cells, count, wants_buffers, decoder) : Ref();
-        if (!values) return Ref();
-        return Ref(Py_BuildValue("s#OO", key.data(), std::ssize(key), rows.get(), values.get()));
+        const Ref name(
+            values ? PyUnicode_FromStringAndSize(key.data(), static_cast<Py_ssize_t>(key.size()))
+                   : nullptr);
+        return Ref(name ? PyTuple_Pack(3, name.get(), rows.get(), values.get()) : nullptr);
     });
 }
 

@@ -15,7 +15,7 @@ const SOURCES: [&str; 6] = [
 ];
 
 /// Public methods that no case calls.
-const UNCALLED: [(&str, &str); 10] = [
+const UNCALLED: [(&str, &str); 11] = [
     ("Backup::key", "needs a file with a key; tests/rust.rs tests it"),
     ("Collection::name", "returns what the caller has passed"),
     ("Database::health", "is not a request; tests/rust.rs tests it"),
@@ -24,6 +24,7 @@ const UNCALLED: [(&str, &str); 10] = [
     ("Database::open_in_memory", "is the same as Options::open_in_memory with the defaults"),
     ("Database::register_embedder", "takes a function; tests/rust.rs tests it"),
     ("Database::remove_embedder", "belongs to register_embedder"),
+    ("Texts::is_stopped", "is for embedders; tests/rust.rs tests it"),
     ("Database::rest", "has requests of its own; tests/rust.rs tests it"),
     ("Filter::expression", "is another form of filters; tests/rust.rs tests it"),
 ];
