@@ -56,8 +56,10 @@ if has_stemmers
     cpp.has_function('estonian_UTF_8_stem', dependencies: stemmer))}
 endif
 
-# The system's archive of LZ4 is optimised for speed, and is linked whole.
-prefers_wrap += {'lz4': is_edge}
+# The system's archives are optimised for speed, and are linked whole.
+if is_edge
+  prefers_wrap += {'lz4': true, 'snowball': true}
+endif
 
 # The libraries that must come from their wraps, and those that must not.
 forced = []
