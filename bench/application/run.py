@@ -21,13 +21,16 @@ from passages import Passages
 from specialists import Specialists
 
 ROUNDS = 5
-RECALL_QUERIES = range(2900, 2950)
+WARM_UP_QUERIES, RECALL_QUERIES = range(1000, 2900), range(2900, 2950)
 Request = Callable[[int], object]  # takes the number of a query
 
 
 def microseconds(requests: Sequence[Request], calls: int) -> list[float]:
     """In a round, each request gets other queries, so that none warms the CPU's caches for the next."""
     times: list[list[float]] = [[] for _ in requests]
+    for number in WARM_UP_QUERIES[:10 * calls - 9]:  # The first reads of a file check its pages and move them.
+        for request in requests:
+            request(number)
     for turn in range(ROUNDS):
         for place, request in enumerate(requests):
             first, start = (turn + place) % ROUNDS * calls, time.process_time()
