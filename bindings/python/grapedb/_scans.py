@@ -60,7 +60,8 @@ class Pager:
 
     @contextlib.contextmanager
     def shrinking(self) -> Iterator[None]:
-        """Strict mode or a limit of memory may refuse a page that has grown."""
+        """Hides the refusal of a page that has grown, so that the caller repeats the request with a small one.
+        Strict mode or a limit of memory can cause that."""
         try:
             yield
         except (InvalidError, LimitError, NoMemoryError):
@@ -149,7 +150,7 @@ def _named(columns: dict[Key, Any]) -> frames.Named:
 
 
 def _shapes(value: Any, path: tuple[str | None, ...] = ()) -> Iterator[object]:
-    """Yields all that the type of a column can depend on."""
+    """Yields the place, the type and the size class of each part of a value. They decide the type of its column."""
     size = (value < 0, abs(value) > 2**53, value >= 2**63) if isinstance(value, int) else None
     yield path, type(value), size
     if isinstance(value, dict):
@@ -162,7 +163,7 @@ def _shapes(value: Any, path: tuple[str | None, ...] = ()) -> Iterator[object]:
 
 
 class _Samples:
-    """Keeps few values of each column, which give it the same type as all of them."""
+    """Keeps a few values of each column, from which pyarrow infers the same type as from all its values."""
 
     def __init__(self) -> None:
         self.values: dict[Key, list[Any]] = {_ID: []}
