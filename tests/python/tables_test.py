@@ -379,11 +379,14 @@ def test_a_huge_decimal_in_any_batch_makes_its_column_text():
                       "small": pa.array(range(count), whole)})
     pyarrow.parquet.write_table(table, "huge.parquet", row_group_size=100)
     frame = table.to_pandas()
-    for each in (pa.Table.from_batches(table.to_batches(100)), pyarrow.parquet.ParquetFile("huge.parquet"), frame,
-                 pl.concat([pl.from_arrow(table[:100]), pl.from_arrow(table[100:])])):
+    chunks = pa.Table.from_batches(table.to_batches(100))
+    joined = pl.concat([pl.from_arrow(table[:100]), pl.from_arrow(table[100:])])
+    for make in (lambda: chunks, lambda: pyarrow.parquet.ParquetFile("huge.parquet"), lambda: frame, lambda: joined,
+                 chunks.to_reader, joined.lazy, lambda: pyarrow.dataset.dataset("huge.parquet"),
+                 lambda: duckdb.sql("FROM 'huge.parquet'")):
         points = fresh()
         for write in (points.upsert, lambda given, points=points: points.set_payloads(given, ["huge"], missing="keep")):
-            write(each)
+            write(make())
             assert [point.payload for point in points.get_many([1, count - 2, count - 1])] == [
                 {"huge": "1", "small": 1}, {"huge": None, "small": count - 2}, {"huge": str(2**64), "small": count - 1}]
     assert frame["huge"][1] == 1
