@@ -1,4 +1,4 @@
-"""Tests that no variable admits strangers, and that names cannot forge logs."""
+"""Tests that a variable is never a secret without a warning, and that names cannot forge logs."""
 
 import json
 import os
@@ -16,18 +16,21 @@ PUBLIC = ("--print-config", "--host", "0.0.0.0")
 UNSAFE = "\x80\x85\x9b\u061c\u200e\u200f\u2028\u2029\u202a\u202e\u2066\u2069"
 
 
-def no_source_lets_a_variable_admit_strangers(folder):
+def a_variable_from_any_source_gives_a_warning(folder):
     for name in (*KEYS, "cluster.token"):
         value, variable = "${KEY}", name.replace(".", "__").upper()
         file = write(folder + "/a.yaml", name.replace(".", ":\n  ") + f": {value}\n")
         for words, environment in [(["--config", file], {}), (["--set", f"{name}={value}"], {}),
                                    ([], {"QDRANT__" + variable: value})]:
-            error = run(*PUBLIC, *words, code=2, KEY="s3cret", **environment)
-            assert f"{name}: looks like a variable" in error and "GRAPE__" + variable in error
+            text = run(*PUBLIC, *words, KEY="s3cret", **environment)
+            assert f"warning: {name}: looks like a variable" in text and "GRAPE__" + variable in text
+            assert "guessable text is the secret" in text
         assert "looks like" not in run(*PUBLIC, "--config", file, **{"GRAPE__" + variable: "s3cret"})
     for host in ("::", "127.example.org", "192.0.2.1"):
-        run("--print-config", "--host", host, "--set", "service.api_key=${KEY}", code=2)
-    run(*PUBLIC, "--set", "service.api_key=${KEY}", "--set", "service.read_only_api_key=s3cret", code=2)
+        assert "so it is ignored" in run("--print-config", "--host", host, "--set", "service.api_key=${KEY}",
+                                         "--set", "service.alt_api_key=s3cret")
+    text = run(*PUBLIC, "--set", "service.api_key=${KEY}", "--set", "service.read_only_api_key=s3cret")
+    assert "# api_key: set, not shown" in text
 
 
 def other_variables_give_a_warning(folder):
@@ -66,16 +69,17 @@ def a_reload_adds_no_variable_as_a_key(folder):
         assert server.send("GET", "/collections", headers={"api-key": "${KEY}"}).status == 401
 
 
-def variables_are_refused_but_passwords_are_not(folder):
-    def check(value, code):
+def variables_give_a_warning_but_passwords_do_not(folder):
+    def check(value, warns):
         file = write(folder + "/a.yaml", f"service:\n  api_key: {value}\n")
-        assert "s3cret" not in run(*PUBLIC, "--config", file, code=code)
+        text = run(*PUBLIC, "--config", file)
+        assert "s3cret" not in text and ("looks like a variable" in text) == warns, value
 
     for value in ("$KEY", "$api_key", "${apiKey}", "a-${KEY:-s3cret}", "$${KEY}", "$(cat my.key)", "'`cat my.key`'",
                   "'{{ key }}'", "${{ secrets.KEY }}", "'%KEY%'", "'\"$KEY\"'", "|\n    $KEY", "!env KEY"):
-        check(value, 2)
+        check(value, True)
     for value in ("pa$$word", "$2b$12$aBc", "$xK9mQ2", "a${9}b", "a${b", "$", "'%'", "'%aB%'", "!!str 123", "'!a b'"):
-        check(value, 0)
+        check(value, False)
 
 
 def a_reload_with_a_variable_keeps_the_old_key(folder):

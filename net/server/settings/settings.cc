@@ -396,18 +396,19 @@ std::string default_host(const Settings& given) {
 // What becomes of a secret that looks like a variable.
 enum class Verdict : uint8_t { use, ignore, refuse };
 
-// Anyone could guess such a secret, so it must not admit strangers from other machines.
+// Anyone could guess such a secret. It admits other machines only if the server has nothing else to
+// check them by, and only a reload is refused.
 Verdict verdict_on(std::string Settings::*secret, const Settings& given, const Settings* running) {
-    if (secret == &Settings::encryption_key || secret == &Settings::embedder_key)
+    if (secret == &Settings::encryption_key || secret == &Settings::embedder_key ||
+        secret == &Settings::cluster_token)
         return Verdict::use;
-    if (secret == &Settings::cluster_token)
-        return is_loopback(given.peer_host) ? Verdict::use : Verdict::refuse;
-    // A reload does not change the address, and never makes a variable a key.
-    const bool is_closed = is_loopback(running != nullptr ? running->host : given.host) ||
-                           given.verify_client_certificate;
-    if (is_closed && (running == nullptr || running->*secret == given.*secret)) return Verdict::use;
-    const bool replaces_key = running != nullptr && !(running->*secret).empty();
-    return has_real_key(given) && !replaces_key ? Verdict::ignore : Verdict::refuse;
+    if (running == nullptr) {
+        const bool is_closed = is_loopback(given.host) || given.verify_client_certificate;
+        return is_closed || !has_real_key(given) ? Verdict::use : Verdict::ignore;
+    }
+    // A reload never makes a variable a key.
+    if (running->*secret == given.*secret) return Verdict::use;
+    return has_real_key(given) && (running->*secret).empty() ? Verdict::ignore : Verdict::refuse;
 }
 
 // This runs after all sources were read, because a later one may replace a secret.
