@@ -12,6 +12,7 @@ Status BackUp::run(shared::Runner& runner) const {
     if (!base::system::is_absolute(path)) return Status::make_invalid("path: not absolute");
     engine::backup::BackupOptions options;
     options.path = path;
+    options.has_reserve = true;
     if (collection != nullptr) {
         options.collection = collection;
         if (options.collection.empty()) {

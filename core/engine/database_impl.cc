@@ -106,9 +106,8 @@ Status DatabaseImpl::open_directory(storage::stores::StoreOptions& store) {
     }
     GRAPE_ASSIGN(services_.keys, storage::directory::open_keys(path, identity, options_.key));
     store.directory = path / "store";
-    // A node has one reserve for all its replicas, and a browser has no disk of its own.
-    if (writes && !options_.is_replica && base::system::kHasThreads)
-        store.reserve = path / "RESERVE";
+    // A node has one reserve for all its replicas.
+    if (writes && !options_.is_replica) store.reserve = storage::directory::reserve_of(path);
     store.database_id = identity.database_id;
     store.keys = services_.keys;
     store.must_exist = identity.has_store;

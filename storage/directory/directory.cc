@@ -26,6 +26,7 @@ constexpr std::string_view kName = "GRAPE";
 constexpr std::string_view kTemporaryPrefix = "GRAPE.tmp.";
 // Marks a NewDirectory. complete() turns it into GRAPE.
 constexpr std::string_view kUnfinishedName = "GRAPE.unfinished";
+constexpr std::string_view kReserveName = "RESERVE";
 constexpr std::array<std::string_view, 2> kFolders = {"store", "files"};
 
 bool has_identity(const base::Path& directory) {
@@ -212,7 +213,7 @@ Result<std::unique_ptr<NewDirectory>> NewDirectory::create(const base::Path& pat
     GRAPE_ASSIGN(const base::Path bound, path.bind());
     made->path_ = bound;
     made->contents_ = {bound / kUnfinishedName, bound / kFolders[0], bound / kFolders[1],
-                       bound / "KEYS", bound / "KEYS.tmp"};
+                       bound / "KEYS", bound / "KEYS.tmp", bound / kReserveName};
     // If another process fills the same directory, only one of them can create this file.
     GRAPE_TRY(base::File::open(made->contents_[0], base::File::Mode::create, faults).status());
     for (made->owned_ = 1; made->owned_ <= kFolders.size(); ++made->owned_) {
@@ -221,6 +222,10 @@ Result<std::unique_ptr<NewDirectory>> NewDirectory::create(const base::Path& pat
     }
     made->owned_ = made->contents_.size();
     return made;
+}
+
+base::Path reserve_of(const base::Path& directory) {
+    return base::system::kHasThreads ? directory / kReserveName : base::Path();
 }
 
 NewDirectory::~NewDirectory() {

@@ -70,6 +70,10 @@ class NewDirectory {
     bool created_ = false;  // the destructor also deletes the directory
     base::FileFaults* const faults_;
 };
+
+// Returns the file that holds space for a full disk, or an empty path in a browser, which has no
+// disk of its own.
+base::Path reserve_of(const base::Path& directory);
 // Whether `path`, which may be missing, is `directory` or lies inside it.
 bool is_inside(const base::Path& path, const base::Path& directory);
 

@@ -121,6 +121,7 @@ Status Backup::open_copy(uint64_t database_id, snapshot::Services& copy) const {
     copy.pinned_memory.set_bytes_max(0);  // opens all files of the copy as cached
     storage::stores::StoreOptions store;
     store.directory = options_.path / "store";
+    if (options_.has_reserve) store.reserve = storage::directory::reserve_of(options_.path);
     store.database_id = database_id;
     store.keys = keys_;
     store.logger = source_.logger;

@@ -28,6 +28,7 @@ struct BackupOptions {
     // Encrypts the copy with new keys under this one. Empty: the copy is encrypted like the source.
     std::string key = {};
     std::optional<uint64_t> commit = std::nullopt;  // of Database::keep_commit(); missing: the last
+    bool has_reserve = false;  // gives the copy room for a full disk; not for temporary copies
 };
 
 // After an error, nothing is left at `options.path`.
