@@ -16,7 +16,7 @@ engine_write_sources = files(
   'snapshot/row_file.cc', 'snapshot/row_set_cache.cc', 'snapshot/row_table.cc', 'snapshot/services.cc',
   'snapshot/shard_snapshot.cc', 'snapshot/shard_state.cc', 'snapshot/snapshot.cc', 'snapshot/staged_fields.cc',
   'snapshot/tenant_state.cc', 'snapshot/vector_input.cc', 'snapshot/vector_model.cc', 'strict/filter_limits.cc',
-  'snapshot/payload_state.cc',
+  'snapshot/payload_state.cc', 'snapshot/row_hints.cc',
   'strict/machine_usage.cc', 'strict/rate_limits.cc', 'strict/strict_mode.cc', 'transaction/conflict_ring.cc',
   'transaction/read_set.cc', 'transaction/transaction.cc', 'transaction/transaction_check.cc',
   'transaction/transaction_points.cc', 'transaction/transaction_table.cc', 'write/keep_models.cc',

@@ -113,6 +113,9 @@ Status DatabaseImpl::release_memory() {
     services_.snapshots.reclaim();
     services_.blobs->clear_cache();
     services_.field_answers.clear();
+    services_.snapshots.current()->state().for_each([](const snapshot::CollectionState& each) {
+        if (const auto shard = each.shard->loaded()) shard->row_hints->clear();
+    });
     return moved;
 }
 

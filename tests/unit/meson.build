@@ -59,6 +59,7 @@ unit_tests = {
     'core/engine/commit/commit_queue_test.cc', 'core/engine/commit/log_uses_test.cc',
     'core/engine/commit/versions_test.cc', 'core/engine/snapshot/cache_loan_test.cc',
     'core/engine/snapshot/row_file_test.cc', 'core/engine/snapshot/row_set_cache_test.cc',
+    'core/engine/snapshot/row_hints_test.cc',
     'core/engine/snapshot/row_table_test.cc', 'core/engine/snapshot/services_test.cc',
     'core/engine/snapshot/snapshot_test.cc', 'core/engine/transaction/conflict_ring_test.cc',
     'core/engine/transaction/isolation_test.cc', 'core/engine/transaction/transaction_end_test.cc',

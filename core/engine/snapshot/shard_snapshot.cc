@@ -18,10 +18,13 @@ std::optional<uint32_t> ShardSnapshot::live_row(const payload::PointId& id,
 
 Result<std::optional<uint32_t>> ShardSnapshot::find_row(const payload::PointId& id) const {
     GRAPE_TRY(stop_.check());
+    if (const std::optional<uint32_t> row = state_.row_hints->find(state_.rows, id)) return row;
     GRAPE_ASSIGN(
         const std::vector<storage::IdEntry> entries,
         read_id_entries(*services_.store, own_keys_, storage::id_key(collection_.shard(), id)));
-    return live_row(id, entries);
+    const std::optional<uint32_t> row = live_row(id, entries);
+    if (!services_.memory_is_limited()) state_.row_hints->note_lookup(state_.rows, row);
+    return row;
 }
 
 bool ShardSnapshot::has_vector(uint32_t row, std::string_view name) const {

@@ -116,7 +116,7 @@ uint64_t ShardState::changed_row_bytes() const {
 
 size_t ShardState::heap_bytes() const {
     size_t bytes = sizeof(*this) + rows.overlay().size() * sizeof(RowLeaf) + row_sets.heap_bytes();
-    bytes += payloads.heap_bytes();
+    bytes += payloads.heap_bytes() + row_hints->heap_bytes();
     for (const FieldSegments& each : fields) bytes += each.heap_bytes();
     for (const VectorSegments& each : vectors) {
         for (const index::SegmentView& segment : each.all)

@@ -16,6 +16,7 @@
 #include "core/engine/snapshot/graph_state.h"
 #include "core/engine/snapshot/payload_state.h"
 #include "core/engine/snapshot/row_file.h"
+#include "core/engine/snapshot/row_hints.h"
 #include "core/engine/snapshot/row_set_cache.h"
 #include "core/engine/snapshot/row_table.h"
 #include "core/engine/snapshot/tenant_state.h"
@@ -122,6 +123,7 @@ struct ShardState {
     std::vector<FieldSegments> fields;  // payload indexes, ordered by field number
     PayloadState payloads;
     RowSetCache row_sets;  // cached for filters
+    std::shared_ptr<RowHints> row_hints = std::make_shared<RowHints>();
     // Only in a staged commit, after StagedCommit::prepare_reads().
     std::shared_ptr<StagedFields> staged_fields;
 
