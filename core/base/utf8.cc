@@ -1,5 +1,7 @@
 #include "core/base/utf8.h"
 
+#include <cstring>
+
 #include <cstddef>
 #include <cstdint>
 
@@ -49,7 +51,11 @@ bool needs_escape(uint32_t code) {
 bool is_utf8(std::string_view text) {
     constexpr uint64_t kNotAscii = 0x8080'8080'8080'8080;
     while (!text.empty()) {
-        // Most text is ASCII, so check eight bytes at a time.
+        // Most text is ASCII, so check many bytes at a time.
+        for (uint64_t words[4]; text.size() > sizeof(words); text.remove_prefix(sizeof(words))) {
+            std::memcpy(words, text.data(), sizeof(words));
+            if (((words[0] | words[1] | words[2] | words[3]) & kNotAscii) != 0) break;
+        }
         if (text.size() >= 8 && (load_le<uint64_t>(text.data()) & kNotAscii) == 0) {
             text.remove_prefix(8);
             continue;

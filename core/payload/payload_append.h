@@ -2,6 +2,7 @@
 // Thread-safe: pure functions.
 #pragma once
 
+#include <algorithm>
 #include <bit>
 #include <span>
 #include <string>
@@ -31,9 +32,16 @@ inline void append_container(std::string& out, PayloadTag tag, std::span<const s
                              std::string_view keys, std::string_view values) {
     const size_t count = tag == kTagObject ? ends.size() / 2 : ends.size();
     const uint8_t bits = offset_bits(std::max({count, keys.size(), values.size()}));
-    append_head(out, tag, count, bits);
-    for (const size_t end : ends) append_offset(out, end, bits);
-    out.append(keys).append(values);
+    const size_t width = size_t{1} << bits, before = out.size();
+    out.resize(before + 1 + (1 + ends.size()) * width + keys.size() + values.size());
+    char* at = out.data() + before;
+    const auto put = [&at, width](uint64_t number) {
+        for (size_t i = 0; i < width; ++i) *at++ = static_cast<char>(number >> 8 * i);
+    };
+    *at++ = static_cast<char>(tag | bits);
+    put(count);
+    for (const size_t end : ends) put(end);
+    std::ranges::copy(values, std::ranges::copy(keys, at).out);
 }
 
 inline void append_integer(std::string& out, int64_t value) {

@@ -10,12 +10,17 @@ namespace {
 
 constexpr std::string_view kUrnPrefix = "urn:uuid:";
 
-int hex_value(char c) {
-    if (c >= '0' && c <= '9') return c - '0';
-    if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-    if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-    return -1;
-}
+constexpr uint8_t kNoDigit = 16;
+// A table, because the CPU cannot predict which digits are letters.
+constexpr std::array<uint8_t, 256> kDigitValues = [] {
+    std::array<uint8_t, 256> values{};
+    values.fill(kNoDigit);
+    for (uint8_t value = 0; value < kNoDigit; ++value) {
+        for (const char* digits : {"0123456789abcdef", "0123456789ABCDEF"})
+            values[static_cast<uint8_t>(digits[value])] = value;
+    }
+    return values;
+}();
 
 bool hyphen_before_digit(size_t digit) {
     return digit == 8 || digit == 12 || digit == 16 || digit == 20;
@@ -33,11 +38,12 @@ std::optional<UuidBytes> parse_uuid(std::string_view text) {
     if (!hyphens && text.size() != 32) return std::nullopt;
     UuidBytes out{};
     size_t at = 0;
-    for (size_t digit = 0; digit < 32; ++digit) {
-        if (hyphens && hyphen_before_digit(digit) && text[at++] != '-') return std::nullopt;
-        const int value = hex_value(text[at++]);
-        if (value < 0) return std::nullopt;
-        out[digit / 2] = static_cast<uint8_t>(out[digit / 2] << 4 | value);
+    for (size_t i = 0; i < out.size(); ++i) {
+        if (hyphens && hyphen_before_digit(2 * i) && text[at++] != '-') return std::nullopt;
+        const uint8_t high = kDigitValues[static_cast<uint8_t>(text[at++])];
+        const uint8_t low = kDigitValues[static_cast<uint8_t>(text[at++])];
+        if ((high | low) >= kNoDigit) return std::nullopt;
+        out[i] = static_cast<uint8_t>(high << 4 | low);
     }
     return out;
 }

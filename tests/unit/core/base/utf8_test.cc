@@ -101,8 +101,8 @@ TEST(Utf8, refuses_what_rfc_3629_refuses) {
 }
 
 TEST(Utf8, finds_a_bad_byte_anywhere_in_ascii) {
-    for (size_t at = 0; at < 24; ++at) {
-        std::string text(24, 'a');
+    for (size_t at = 0; at < 110; ++at) {
+        std::string text(110, 'a');
         EXPECT_TRUE(is_utf8(text));
         text[at] = '\xff';
         EXPECT_FALSE(is_utf8(text)) << at;
