@@ -77,6 +77,16 @@ uint64_t entries_in_files(const snapshot::FieldSegments& field) {
     return entries;
 }
 
+// Whether a payload index has so much outside its first segment that one segment is worth writing
+// it all again: searches then look up each value once, and the index is smaller.
+bool has_scattered_field(const snapshot::ShardState& state) {
+    constexpr uint64_t kEntriesMin = 4096;
+    return std::ranges::any_of(state.fields, [](const snapshot::FieldSegments& field) {
+        const uint64_t all = entries_in_files(field);
+        return all >= kEntriesMin && field.files.front()->entry_count() < all - all / 8;
+    });
+}
+
 // The files of an index have one current entry for each point whose payload is old enough, so all
 // further entries are outdated.
 bool has_outdated_field_data(const snapshot::ShardState& state) {
@@ -174,7 +184,7 @@ std::vector<CompactionPlan> plans_for_deleted_data(uint32_t collection,
     }
     const bool has_old_rows =
         state.row_files != nullptr && state.row_files->live() > state.rows.live();
-    if (has_old_rows || has_outdated_field_data(state)) {
+    if (has_old_rows || has_scattered_field(state) || has_outdated_field_data(state)) {
         if (plans.empty()) plans.push_back({collection, {}});
         plans.back().all_indexes = true;
     }

@@ -18,7 +18,7 @@ CompactionPlan compaction_plan(const snapshot::Sizes& sizes, uint32_t collection
                                const snapshot::ShardState& state);
 
 // Returns the compactions that remove all deleted and replaced data from the vector files, row
-// files and payload indexes of the shard.
+// files and payload indexes of the shard. They also merge the segments of payload indexes.
 std::vector<CompactionPlan> plans_for_deleted_data(uint32_t collection,
                                                    const snapshot::ShardState& state);
 

@@ -94,6 +94,21 @@ TEST(FieldIndex, is_made_dropped_and_replaced_over_any_number_of_points) {
     }
 }
 
+TEST(FieldIndex, is_merged_by_optimize_unless_its_later_segments_are_small) {
+    TemporaryDirectory directory;
+    Tested tested(directory.file("db"), file_sizes());
+    tested.make_indexes();
+    const auto files_after = [&tested](uint64_t count) {
+        tested.put(tested.points.size(), count, "red", 0);
+        tested.database.run(R"({"optimize": {}})");
+        tested.check(true);
+        return field_files(tested.database.path()).size();
+    };
+    EXPECT_EQ(files_after(4000), 1u);
+    EXPECT_EQ(files_after(200), 2u);
+    EXPECT_EQ(files_after(500), 1u);
+}
+
 TEST(FieldIndex, leaves_no_file_behind_when_it_is_dropped) {
     TemporaryDirectory directory;
     Tested tested(directory.file("db"), file_sizes());
