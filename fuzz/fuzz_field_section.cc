@@ -38,7 +38,8 @@ void read_section(const FieldSegment& segment) {
         expect(segment.read(row, 1, values).status());
         expect(postings.maxima(row, row + 50).status());
         expect(postings.find(row).status());
-        expect(postings.next(row + 50).status());
+        const auto next = postings.next(row + 50);
+        expect(next.ok() ? postings.weights_of(*next).status() : next.status());
     }
     expect(segment.verify());
 }

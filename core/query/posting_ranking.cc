@@ -1,6 +1,7 @@
 #include "core/query/posting_ranking.h"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 namespace grape::query {
@@ -17,8 +18,7 @@ namespace {
 constexpr double kSlack = 1e-6;
 
 // Computes weight * share for each posting of a block.
-void score_block(const TokenPostings::Block& block, const Bm25& formula, float weight, float* out) {
-    const std::span<const uint32_t> weights = block.weights;
+void score_block(std::span<const uint32_t> weights, const Bm25& formula, float weight, float* out) {
     uint32_t all = 0;
     for (const uint32_t bits : weights) all |= bits;
     if ((all & TokenWeight::kRoundedBits) != 0) {
@@ -78,8 +78,7 @@ PostingRanking::PostingRanking(std::vector<RankedTerm> terms, const Bm25& formul
       formula_(formula),
       current_(current),
       hits_(hits),
-      rest_(terms_.size() + 1),
-      scanned_(terms_.size()) {}
+      rest_(terms_.size() + 1) {}
 
 Status PostingRanking::find_bounds(uint32_t first, uint64_t end) {
     double sum = 0;
@@ -91,15 +90,19 @@ Status PostingRanking::find_bounds(uint32_t first, uint64_t end) {
     return {};
 }
 
-Status PostingRanking::rank_all() {
-    scores_.resize(kWindowRows);
-    candidates_.resize(kWindowRows);
-    for (uint64_t window = 0; window < current_.size(); window += kWindowRows) {
-        GRAPE_TRY(hits_.stop().check());
-        GRAPE_TRY(find_bounds(static_cast<uint32_t>(window), window + kWindowRows));
-        for (scanned_ = 0; rest_[scanned_] > 0 && rest_[scanned_] >= hits_.threshold(); ++scanned_)
-            GRAPE_TRY(add_term(terms_[scanned_], window));
-        if (scanned_ != 0) GRAPE_TRY(take_window(window));
+Status PostingRanking::rank_all(index::field::PartSpan rows) {
+    const uint64_t end = std::min<uint64_t>(rows.end, current_.size());
+    const auto size_max = static_cast<size_t>(std::min<uint64_t>(rows.size(), kWindowRowsMax));
+    candidates_.resize(size_max + 1);
+    listed_.resize(size_max);
+    scores_.resize(size_max);
+    end_ = static_cast<uint32_t>(rows.begin);
+    for (uint64_t size = kWindowRowsMin; end_ < end;
+         size = std::min<uint64_t>(2 * size, size_max)) {
+        GRAPE_TRY(hits_.stop().check_now());
+        first_ = std::exchange(end_, static_cast<uint32_t>(std::min(end_ + size, end)));
+        GRAPE_TRY(find_bounds(first_, end_));
+        GRAPE_TRY(rank_window());
     }
     return {};
 }
@@ -115,72 +118,105 @@ Status PostingRanking::rank_selected() {
     return {};
 }
 
-Status PostingRanking::add_term(RankedTerm& term, uint64_t window) {
+// The loops over rows have no branches, which the CPU could not predict.
+Status PostingRanking::add_to_all(RankedTerm& term) {
+    GRAPE_TRY(hits_.stop().check());
     float added[TokenPostings::kBlockMax];
-    GRAPE_TRY(term.postings.skip_to(static_cast<uint32_t>(window)));
+    GRAPE_TRY(term.postings.skip_to(first_));
     for (;;) {
-        GRAPE_ASSIGN(const TokenPostings::Block block, term.postings.next(window + kWindowRows));
-        if (block.rows.empty()) return {};
-        score_block(block, formula_, term.weight, added);
-        for (size_t i = 0; i < block.rows.size(); ++i) {
-            const size_t at = block.rows[i] % kWindowRows;
-            scores_[at] += added[i];
-            has_scores_[at / kGroupRows] |= uint64_t{1} << at % kGroupRows;
+        GRAPE_ASSIGN(const auto rows, term.postings.next(end_));
+        if (rows.empty()) return {};
+        GRAPE_ASSIGN(const auto weights, term.postings.weights_of(rows));
+        score_block(weights, formula_, term.weight, added);
+        size_t count = count_;
+        for (size_t i = 0; i < rows.size(); ++i) {
+            const uint32_t at = rows[i] - first_;
+            const auto is_listed = static_cast<uint32_t>(std::exchange(listed_[at], Listed::yes));
+            scores_[at] =
+                std::bit_cast<float>(std::bit_cast<uint32_t>(scores_[at]) * is_listed) + added[i];
+            candidates_[count] = static_cast<uint16_t>(at);
+            count += 1 - is_listed;
+        }
+        count_ = count;
+    }
+}
+
+Status PostingRanking::add_by_reading(RankedTerm& term) {
+    uint16_t found[TokenPostings::kBlockMax];
+    GRAPE_TRY(term.postings.skip_to(first_));
+    for (;;) {
+        GRAPE_ASSIGN(const auto rows, term.postings.next(end_));
+        if (rows.empty()) return {};
+        size_t count = 0;
+        for (size_t i = 0; i < rows.size(); ++i) {
+            found[count] = static_cast<uint16_t>(i);
+            count += static_cast<size_t>(listed_[rows[i] - first_]);
+        }
+        constexpr size_t kSingleWeightsMax = 2;  // all of a block take as long
+        if (count > kSingleWeightsMax) GRAPE_TRY(term.postings.weights_of(rows).status());
+        for (const size_t i : std::span(found, count)) {
+            GRAPE_ASSIGN(const auto weight, term.postings.weights_of(rows.subspan(i, 1)));
+            scores_[rows[i] - first_] += term.weight * formula_.share(weight[0]);
         }
     }
 }
 
-size_t PostingRanking::list_candidates(uint64_t window) {
-    const auto first = static_cast<size_t>(window / kGroupRows);
-    const size_t groups = std::min(has_scores_.size(), current_.words().size() - first);
-    uint64_t used = 0;  // a test of each group would be hard to predict
-    static_assert(kWindowRows / kGroupRows == 64);
-    for (size_t group = 0; group < groups; ++group)
-        used |= uint64_t{has_scores_[group] != 0} << group;
+Status PostingRanking::add_by_lookups(RankedTerm& term) {
+    const auto places = std::span(candidates_).first(count_);
+    if (!std::ranges::is_sorted(places)) std::ranges::sort(places);
+    for (const uint16_t at : places) {
+        GRAPE_ASSIGN(const uint32_t weight, term.postings.find(first_ + at));
+        if (weight != 0) scores_[at] += term.weight * formula_.share(weight);
+    }
+    return {};
+}
+
+template <typename Test>
+void PostingRanking::keep_candidates(const Test& test) {
     size_t count = 0;
-    for (; used != 0; used &= used - 1) {
-        const auto group = static_cast<size_t>(std::countr_zero(used));
-        const uint64_t wanted =
-            current_.words()[first + group] & hits_.possible_word(first + group);
-        for (uint64_t left = has_scores_[group] & wanted; left != 0; left &= left - 1)
-            candidates_[count++] = static_cast<uint16_t>(
-                group * kGroupRows + static_cast<size_t>(std::countr_zero(left)));
+    for (const uint16_t at : std::span(candidates_).first(count_)) {
+        const bool stays = test(at);
+        listed_[at] = static_cast<Listed>(stays);
+        candidates_[count] = at;
+        count += stays ? 1 : 0;
     }
-    return count;
+    count_ = count;
 }
 
-// Adds the remaining terms one by one, and drops candidates after each.
-Status PostingRanking::take_window(uint64_t window) {
-    constexpr uint64_t kAddedPerLookup = 16;  // postings that take as long
-    size_t count = list_candidates(window);
-    for (size_t next = scanned_;; ++next) {
-        // A lower score is too low even if the document contains all other terms.
-        const float needed =
-            hits_.threshold() *
-                static_cast<float>(1 - kSlack * static_cast<double>(terms_.size())) -
-            rest_[next];
-        for (const uint16_t at : std::span(candidates_).first(std::exchange(count, 0))) {
-            candidates_[count] = at;
-            count += scores_[at] >= needed ? 1 : 0;
-        }
-        if (count == 0 || rest_[next] == 0) break;
+void PostingRanking::drop_hopeless(size_t next) {
+    const float needed =
+        hits_.threshold() * static_cast<float>(1 - kSlack * static_cast<double>(terms_.size())) -
+        rest_[next];
+    if (needed > 0) keep_candidates([&](uint16_t at) { return scores_[at] >= needed; });
+}
+
+Status PostingRanking::rank_window() {
+    constexpr double kReadPerLookup = 96;  // postings that take as long
+    GRAPE_DCHECK(count_ == 0 && end_ - first_ <= scores_.size());
+    size_t next = 0;
+    for (; rest_[next] > 0 && rest_[next] >= hits_.threshold(); ++next)
+        GRAPE_TRY(add_to_all(terms_[next]));
+    drop_hopeless(next);
+    for (const RowBitset* set : {hits_.sets()[0], hits_.sets()[1], &current_}) {
+        if (set == nullptr) continue;
+        GRAPE_DCHECK(end_ <= set->size());
+        keep_candidates([words = set->words(), first = first_](uint16_t at) {
+            return (words[(first + at) / 64] >> (first + at) % 64 & 1) != 0;
+        });
+    }
+    while (count_ != 0 && rest_[next] > 0) {
+        GRAPE_TRY(hits_.stop().check());
         RankedTerm& term = terms_[next];
-        if (term.rows * kWindowRows < count * kAddedPerLookup * current_.size()) {
-            GRAPE_TRY(add_term(term, window));
-            continue;
-        }
-        for (const uint16_t at : std::span(candidates_).first(count)) {
-            GRAPE_ASSIGN(const uint32_t weight,
-                         term.postings.find(static_cast<uint32_t>(window + at)));
-            if (weight != 0) scores_[at] += term.weight * formula_.share(weight);
-        }
+        const bool is_rare =
+            term.density * (end_ - first_) < static_cast<double>(count_) * kReadPerLookup;
+        GRAPE_TRY(is_rare ? add_by_reading(term) : add_by_lookups(term));
+        drop_hopeless(++next);
     }
-    for (const uint16_t at : std::span(candidates_).first(count)) {
-        if (scores_[at] > 0)
-            GRAPE_TRY(hits_.offer(static_cast<uint32_t>(window + at), scores_[at]));
+    for (const uint16_t at : std::span(candidates_).first(std::exchange(count_, 0))) {
+        listed_[at] = Listed::no;
+        if (scores_[at] > 0 && scores_[at] >= hits_.threshold())
+            GRAPE_TRY(hits_.offer(first_ + at, scores_[at]));
     }
-    std::ranges::fill(scores_, 0.0F);
-    has_scores_ = {};
     return {};
 }
 

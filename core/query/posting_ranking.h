@@ -2,8 +2,8 @@
 //
 // It adds up scores term by term in a window of rows, the rarest terms first. Once enough results
 // are known, documents that contain only frequent terms cannot be among the best any more. The
-// postings of these terms are then only looked up for the remaining candidates (the MaxScore
-// algorithm). Block maxima tell how much each term can add in the window.
+// postings of these terms then only count for the remaining candidates (the MaxScore algorithm).
+// Block maxima tell how much each term can add in the window.
 //
 // Invariants: the scores do not depend on what is skipped, because the terms of each document are
 // added in the same order.
@@ -58,10 +58,9 @@ class TextHits {
     bool may_match(uint32_t row) const {
         return (!rows_ || rows_->test(row)) && (filter_ == nullptr || filter_->may_match(row));
     }
-    // may_match() of 64 rows.
-    uint64_t possible_word(size_t index) const {
-        return (rows_ ? rows_->words()[index] : UINT64_MAX) &
-               (filter_ != nullptr ? filter_->possible().words()[index] : UINT64_MAX);
+    // The sets that may_match() tests. Each may be null.
+    std::array<const index::field::RowBitset*, 2> sets() const {
+        return {filter_ != nullptr ? &filter_->possible() : nullptr, rows_ ? &*rows_ : nullptr};
     }
     // The maximum number of rows for which may_match() returns true, and these rows.
     uint64_t count_max() const;
@@ -81,7 +80,7 @@ class TextHits {
 struct RankedTerm {
     float weight = 0;
     index::field::TokenPostings postings;
-    uint64_t rows = 0;  // that have it
+    double density = 0;  // the share of the rows of the segment that have it
 };
 
 class PostingRanking {
@@ -91,20 +90,30 @@ class PostingRanking {
     PostingRanking(std::vector<RankedTerm> terms, const Bm25& formula,
                    const index::field::RowBitset& current, TextHits& hits);
 
-    base::Status rank_all();
+    // `rows` are those from the first to the last of the segment.
+    base::Status rank_all(index::field::PartSpan rows);
     // Has the same result as rank_all(), but looks up each row that the query does not exclude.
     // This is faster if there are few.
     base::Status rank_selected();
 
   private:
-    static constexpr size_t kWindowRows = 4096, kGroupRows = 64;
+    // A term costs some time in each window, but the threshold only rises between windows.
+    static constexpr size_t kWindowRowsMin = 1024, kWindowRowsMax = 16384;
+    enum class Listed : uint8_t { no, yes };
 
     // Sets `rest_` for the rows [first, end).
     base::Status find_bounds(uint32_t first, uint64_t end);
-    base::Status add_term(RankedTerm& term, uint64_t window);
-    // Lists the wanted rows of the window that have a score, and returns their number.
-    size_t list_candidates(uint64_t window);
-    base::Status take_window(uint64_t window);
+    base::Status rank_window();
+    // These add the score of a term: to all its rows, which become candidates, or else only to
+    // candidates, by reading its rows or by looking each candidate up.
+    base::Status add_to_all(RankedTerm& term);
+    base::Status add_by_reading(RankedTerm& term);
+    base::Status add_by_lookups(RankedTerm& term);
+    // Drops the candidates whose place fails the test.
+    template <typename Test>
+    void keep_candidates(const Test& test);
+    // Drops those whose score is too low even if they contain all terms from `next` on.
+    void drop_hopeless(size_t next);
     // Looks up all terms of a document, and then offers it.
     base::Status complete(uint32_t row);
 
@@ -114,10 +123,13 @@ class PostingRanking {
     TextHits& hits_;
     // rest_[i] is at least the sum that the terms from i on can add to a score.
     std::vector<float> rest_;
-    size_t scanned_;  // number of terms whose postings are all read
+    uint32_t first_ = 0, end_ = 0;  // the rows of the window
+    // The first `count_` are places in the window, in any order, and exactly these are listed.
+    // Only they have a score.
+    std::vector<uint16_t> candidates_;
+    size_t count_ = 0;
+    std::vector<Listed> listed_;
     std::vector<float> scores_;
-    std::vector<uint16_t> candidates_;                                // places in the window
-    std::array<uint64_t, kWindowRows / kGroupRows> has_scores_ = {};  // a bit for each row
 };
 
 }  // namespace grape::query

@@ -211,17 +211,21 @@ Status TextRanking::rank_segment(const Segment& segment, const Bm25& formula,
                                  TextHits& hits) const {
     std::vector<RankedTerm> terms;
     terms.reserve(order_.size());
+    const PartSpan rows = segment.source->section().row_range();
     uint64_t postings = 0;
     for (const size_t term : order_) {
         const PartSpan span = segment.postings[term];
         if (span.size() == 0) continue;
-        terms.push_back({terms_[term].weight, {segment.source->section(), span}, span.size()});
+        terms.push_back({terms_[term].weight,
+                         {segment.source->section(), span},
+                         static_cast<double>(span.size()) / static_cast<double>(rows.size() + 1)});
         postings += span.size();
     }
     if (terms.empty()) return {};
     const uint64_t lookups = hits.count_max() * terms.size();
     PostingRanking ranking(std::move(terms), formula, *segment.current, hits);
-    return lookups * kPostingsPerLookup < postings ? ranking.rank_selected() : ranking.rank_all();
+    return lookups * kPostingsPerLookup < postings ? ranking.rank_selected()
+                                                   : ranking.rank_all(rows);
 }
 
 Result<WordCounts> TextRanking::count() {

@@ -228,12 +228,10 @@ Status FieldSection::read_blocks(NumberPart part, uint64_t first, uint64_t end,
     GRAPE_TRY(
         hold(place.at + offset, size + packed::kBlockSlackBytes, bytes));  // the trailer is longer
     // A ranking takes turns with the lists of many terms, which the CPU cannot follow by itself.
-    constexpr uint64_t kAheadBytes = 256, kLine = 64;
-    if (size <= kAheadBytes && place.at + offset + size + kAheadBytes <= place.heads_at &&
-        bytes.view.bytes().empty()) {
-        for (uint64_t i = kLine; i < size + kAheadBytes; i += kLine)
-            __builtin_prefetch(bytes.data + i);
-    }
+    constexpr uint64_t kAheadBytes = 256;
+    const uint64_t next = place.at + offset + size;
+    if (size <= kAheadBytes && next + kAheadBytes <= place.heads_at && bytes.view.bytes().empty())
+        blob_->announce(next, kAheadBytes);
     for (uint64_t block = first; block < end; ++block) {
         const packed::BlockHead head = head_of(block);
         visit(head, bytes.data, count_of(block));

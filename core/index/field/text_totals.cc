@@ -62,9 +62,6 @@ void TextTotals::remove(uint64_t tokens) {
 
 Result<TextTotals> TextTotalsCache::get(const FieldSection& section, const RowBitset& current) {
     const FieldHeader& header = section.header();
-    if (current.count() == header.rows) {
-        return TextTotals{header.rows_with_values, header.text_length};
-    }
     std::shared_ptr<const Known> known;
     {
         const base::MutexLock lock(mutex_);

@@ -27,7 +27,7 @@ struct TextTotals {
 // The latest totals of one segment. Thread-safe.
 class TextTotalsCache {
   public:
-    // `current` are the rows whose entry in the section is current.
+    // `current` are the rows whose entry in the section is current. Not needed if all are.
     base::Result<TextTotals> get(const FieldSection& section, const RowBitset& current)
         GRAPE_EXCLUDES(mutex_);
     // Counts the current rows in the postings of a token. Until `current` changes, long postings

@@ -14,9 +14,14 @@ Status TokenPostings::load() {
     size_ = static_cast<size_t>(std::min(span_.size(), kBlockMax - span_.begin % kBlockMax));
     if (size_ == 0) return {};
     GRAPE_TRY(section_->read_postings(span_.begin, {rows_, size_}));
+    // Small gaps can only descend by one overflow, which the last row would show.
+    constexpr uint8_t kSmallGapBits = 24;
+    const packed::BlockHead head = head_in(row_heads_, span_.begin / kBlockMax);
     span_.begin += size_;
-    uint32_t unsorted = rows_[0] <= last_;
-    for (size_t i = 1; i < size_; ++i) unsorted |= rows_[i] <= rows_[i - 1];
+    uint32_t unsorted = rows_[0] <= last_ || rows_[size_ - 1] < rows_[0];
+    if (head.form != packed::BlockHead::kGaps || head.bits > kSmallGapBits) {
+        for (size_t i = 1; i < size_; ++i) unsorted |= rows_[i] <= rows_[i - 1];
+    }
     last_ = rows_[size_ - 1];
     return unsorted == 0 ? Status() : section_->damaged("the rows of a value are not ascending");
 }
@@ -31,12 +36,22 @@ size_t TokenPostings::first_from(uint64_t row) const {
     return first;
 }
 
-Result<TokenPostings::Block> TokenPostings::next(uint64_t end) {
+Result<std::span<const uint32_t>> TokenPostings::next(uint64_t end) {
     if (!has_buffer()) GRAPE_TRY(load());
     const size_t first = std::exchange(at_, first_from(end));
-    if (at_ != first && !std::exchange(has_weights_, true))
-        GRAPE_TRY(section_->read_weights(span_.begin - size_, {weights_, size_}));
-    return Block{{rows_ + first, at_ - first}, {weights_ + first, at_ - first}};
+    return std::span<const uint32_t>(rows_ + first, at_ - first);
+}
+
+Result<std::span<const uint32_t>> TokenPostings::weights_of(std::span<const uint32_t> rows) {
+    const auto first = static_cast<size_t>(rows.data() - rows_);
+    GRAPE_DCHECK(first + rows.size() <= size_);
+    const std::span<uint32_t> out(weights_ + first, rows.size());
+    if (!has_weights_) {
+        has_weights_ = rows.size() > 1;
+        GRAPE_TRY(has_weights_ ? section_->read_weights(span_.begin - size_, {weights_, size_})
+                               : section_->read_weights(span_.begin - size_ + first, out));
+    }
+    return std::span<const uint32_t>(out);
 }
 
 Status TokenPostings::open_heads() {
@@ -82,9 +97,8 @@ Status TokenPostings::skip_to(uint32_t row) {
 Result<uint32_t> TokenPostings::find(uint32_t row) {
     GRAPE_TRY(skip_to(row));
     if (!has_buffer() || rows_[at_] != row) return 0;
-    if (!has_weights_)
-        GRAPE_TRY(section_->read_weights(span_.begin - size_ + at_, {weights_ + at_, 1}));
-    return weights_[at_];
+    GRAPE_ASSIGN(const auto weights, weights_of({rows_ + at_, 1}));
+    return weights[0];
 }
 
 Result<std::optional<packed::BlockHead>> TokenPostings::maxima(uint32_t first, uint64_t end) {

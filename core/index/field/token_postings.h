@@ -1,7 +1,7 @@
 // TokenPostings: reads the postings of one token in a text index, in ascending order of rows. It
 // can skip rows without reading their postings.
 //
-// Invariants: rows that are not ascending are reported as damage, so callers may rely on the order.
+// Invariants: rows that descend are reported as damage, so callers may rely on the order.
 //
 // Not thread-safe: belongs to one search. The section must outlive it.
 #pragma once
@@ -18,12 +18,10 @@ class TokenPostings {
         : section_(&section), span_(span), first_block_(span.begin / kBlockMax) {}
 
     static constexpr size_t kBlockMax = packed::kBlockNumbers;
-    // Up to kBlockMax rows, with the packed TokenWeight of each.
-    struct Block {
-        std::span<const uint32_t> rows, weights;
-    };
-    // Returns the next postings with a row before `end`. Call again until the result is empty.
-    base::Result<Block> next(uint64_t end);
+    // Returns the next rows before `end`, up to kBlockMax. Call again until the result is empty.
+    base::Result<std::span<const uint32_t>> next(uint64_t end);
+    // Returns the packed TokenWeight of these rows: the result of the last call, or a part of it.
+    base::Result<std::span<const uint32_t>> weights_of(std::span<const uint32_t> rows);
     // Returns the packed TokenWeight of a row, or 0 if it does not contain the token. Rows must
     // ascend from call to call.
     base::Result<uint32_t> find(uint32_t row);

@@ -1,8 +1,10 @@
 #include "core/index/field/packed/packed_block.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cstring>
+#include <utility>
 
 #include "core/base/check.h"
 
@@ -87,6 +89,37 @@ Quad running_sums(Quad gaps) {
 #endif
 }
 
+// Returns the rows of the next four gaps. Each lane of `before` has the last row so far.
+Quad add_gaps(Quad gaps, Quad& before) {
+    const Quad rows = running_sums(gaps) + before;
+    before = Quad{} + rows[3];
+    return rows;
+}
+
+// Rankings spend most of their time on whole blocks of small gaps. Constant shifts halve it.
+template <unsigned kBits>
+void unpack_gaps(const uint8_t* data, uint32_t base, uint32_t* out) {
+    Quad before = Quad{} + base;
+#ifndef __OPTIMIZE_SIZE__
+#pragma GCC unroll 32
+#endif
+    for (unsigned i = 0; i < kBlockNumbers; i += 4) {
+        const unsigned bit = i / 4 * kBits;
+        Quad low, high = {};
+        std::memcpy(&low, data + bit / 32 * kBlockUnitBytes, sizeof(low));
+        if (bit % 32 + kBits > 32)
+            std::memcpy(&high, data + (bit / 32 + 1) * kBlockUnitBytes, sizeof(high));
+        const Quad gaps = (low >> bit % 32 | high << (32 - bit % 32) % 32) & low_bits(kBits);
+        const Quad rows = add_gaps(gaps, before);
+        std::memcpy(out + i, &rows, sizeof(rows));
+    }
+}
+
+constexpr auto kGapUnpackers = []<unsigned... kBits>(std::integer_sequence<unsigned, kBits...>) {
+    return std::array{&unpack_gaps<kBits>...};
+}
+(std::make_integer_sequence<unsigned, 13>());
+
 }  // namespace
 
 void BlockHead::append_to(std::string& out) const {
@@ -123,11 +156,9 @@ void unpack_block(const BlockHead& head, const uint8_t* data, size_t count, uint
     };
     Quad added = Quad{} + head.base;
     if (head.form == BlockHead::kGaps) {
-        unpack([&added](Quad gaps) {
-            const Quad rows = running_sums(gaps) + added;
-            added = Quad{} + rows[3];
-            return rows;
-        });
+        if (count == kBlockNumbers && head.bits < kGapUnpackers.size())
+            return kGapUnpackers[head.bits](data, head.base, out);
+        unpack([&added](Quad gaps) { return add_gaps(gaps, added); });
     } else if (head.form >= BlockHead::kPairs) {
         unpack([&, shift = unsigned{head.form} - BlockHead::kPairs](Quad each) {
             return split_halves(each, shift) + added;

@@ -58,8 +58,8 @@ void read_postings(const FieldSegment& segment) {
             const auto block = all.next(end);
             expect_answer(block.status());
             if (!block.ok()) break;
-            EXPECT_EQ(block->rows.size(), block->weights.size());
-            EXPECT_TRUE(std::is_sorted(block->rows.begin(), block->rows.end()));
+            expect_answer(all.weights_of(*block).status());
+            EXPECT_TRUE(std::is_sorted(block->begin(), block->end()));
         }
         for (const uint32_t row : {0u, 2u, UINT32_MAX}) expect_answer(some.find(row).status());
     }

@@ -59,19 +59,21 @@ TEST_F(TokenPostingsTest, reads_all_postings_up_to_a_row) {
     uint32_t row = 0;
     for (uint32_t end = 100; end <= kRows; end += 900) {
         for (;;) {
-            const auto block = a.next(end);
-            ASSERT_TRUE(block.ok());
-            if (block->rows.empty()) break;
-            for (size_t i = 0; i < block->rows.size(); ++i, ++row) {
+            const auto rows = a.next(end);
+            ASSERT_TRUE(rows.ok());
+            if (rows->empty()) break;
+            ASSERT_EQ((*a.weights_of(rows->last(1)))[0], weight_of(rows->back()));
+            const auto weights = a.weights_of(*rows);
+            for (size_t i = 0; i < rows->size(); ++i, ++row) {
                 while (row % 3 == 0) ++row;
-                ASSERT_EQ(block->rows[i], row);
-                ASSERT_EQ(block->weights[i], weight_of(row));
+                ASSERT_EQ((*rows)[i], row);
+                ASSERT_EQ((*weights)[i], weight_of(row));
             }
         }
         while (row % 3 == 0) ++row;
         EXPECT_GE(row, end);
     }
-    EXPECT_TRUE(postings("c").next(kRows)->rows.empty());
+    EXPECT_TRUE(postings("c").next(kRows)->empty());
 }
 
 TEST_F(TokenPostingsTest, finds_single_rows) {
