@@ -50,9 +50,12 @@ bool ScalarCounts::Before::operator()(const MatchScalar& a, const MatchScalar& b
 
 void ScalarCounts::add(MatchScalar value, uint64_t count) {
     const std::string spelling = respell(value);
-    // Indexes add their values in ascending order.
-    Entry& entry =
-        entries_.try_emplace(entries_.end(), std::move(value), Entry{0, spelling})->second;
+    // Each segment of an index adds its values in ascending order, and most have the same values.
+    auto next = last_ ? std::next(*last_) : entries_.end();
+    if (next == entries_.end() || next->first != value)
+        next = entries_.try_emplace(next, std::move(value), Entry{0, spelling});
+    last_ = next;
+    Entry& entry = next->second;
     entry.count += count;
     if (entry.spelling != spelling) entry.spelling.clear();
 }
@@ -60,6 +63,7 @@ void ScalarCounts::add(MatchScalar value, uint64_t count) {
 std::vector<std::pair<MatchScalar, uint64_t>> ScalarCounts::sorted() && {
     std::vector<std::pair<MatchScalar, uint64_t>> out;
     out.reserve(entries_.size());
+    last_.reset();
     while (!entries_.empty()) {
         auto node = entries_.extract(entries_.begin());
         if (!node.mapped().spelling.empty()) node.key() = std::move(node.mapped().spelling);

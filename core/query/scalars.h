@@ -23,6 +23,10 @@ MatchScalar canonical(MatchScalar value);
 // gets the canonical one. So the result does not depend on the order of the calls.
 class ScalarCounts {
   public:
+    ScalarCounts() = default;
+    ScalarCounts(ScalarCounts&&) = default;
+    ScalarCounts& operator=(ScalarCounts&&) = default;
+
     void add(MatchScalar value, uint64_t count);
     // Returns booleans, then numbers, then strings, each ascending by their canonical form.
     std::vector<std::pair<MatchScalar, uint64_t>> sorted() &&;
@@ -35,7 +39,10 @@ class ScalarCounts {
         uint64_t count = 0;
         std::string spelling;  // of a UUID; empty if it is canonical
     };
-    std::map<MatchScalar, Entry, Before> entries_;
+    using Entries = std::map<MatchScalar, Entry, Before>;
+
+    Entries entries_;
+    std::optional<Entries::iterator> last_;  // of the previous add()
 };
 
 // Returns the distinct values at the path, ordered and spelled as by ScalarCounts.
