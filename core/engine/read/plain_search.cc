@@ -61,8 +61,9 @@ Result<reply::QueryReply> reply_with(const snapshot::Services& services, const S
     }
     PointList list{reader, request.with_payload, request.with_vectors, {}};
     for (const query::Hit& hit : hits) list.rows.push_back(hit.row);
-    GRAPE_TRY(read_lists(services, std::span(&list, 1), [&](size_t, reply::ReplyPoint&& point) {
-        out.points.push_back({std::move(point), hits[out.points.size()].score});
+    out.points.reserve(std::min<size_t>(hits.size(), 128));
+    GRAPE_TRY(read_lists(services, std::span(&list, 1), [&](size_t) -> reply::ReplyPoint& {
+        return out.points.emplace_back(reply::ScoredPoint{{}, hits[out.points.size()].score}).point;
     }));
     return out;
 }

@@ -48,17 +48,15 @@ Result<reply::GroupsReply> read_groups(const snapshot::Services& services, const
         GRAPE_TRY(list_lookups(groups, lists[1], owners));
     }
     auto owner = owners.begin();
-    const auto take = [&](size_t list, reply::ReplyPoint&& point) {
+    const auto add = [&](size_t list) -> reply::ReplyPoint& {
         const size_t number = *owner++;
         reply::GroupsReply::Group& group = out.groups[number];
-        if (list == 0) {
-            group.points.push_back(
-                {std::move(point), groups[number].hits[group.points.size()].score});
-        } else {
-            group.lookup = std::move(point);
-        }
+        if (list != 0) return group.lookup.emplace();
+        const float score = groups[number].hits[group.points.size()].score;
+        group.points.emplace_back().score = score;
+        return group.points.back().point;
     };
-    GRAPE_TRY(read_lists(services, lists, take));
+    GRAPE_TRY(read_lists(services, lists, add));
     out.memory = reader.memory();
     return out;
 }

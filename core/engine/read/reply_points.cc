@@ -29,33 +29,33 @@ class ListReader {
         }
     }
 
-    Result<reply::ReplyPoint> read(uint32_t row) {
-        reply::ReplyPoint out;
+    Status read(uint32_t row, reply::ReplyPoint& out) {
         out.id = shard_.id(row);
         out.version = shard_.state().rows.version(row);
-        if (list_.with_payload.kind != request::WithPayload::Kind::none) {
-            GRAPE_ASSIGN(out.payload, read_payload(row));
-        }
+        if (list_.with_payload.kind != request::WithPayload::Kind::none)
+            GRAPE_TRY(read_payload(row, out.payload.emplace()));
         if (list_.with_vectors.kind != request::WithVectors::Kind::none) {
             GRAPE_ASSIGN(out.vectors, read_vectors(row));
         }
-        return out;
+        return {};
     }
 
   private:
-    Result<std::string> read_payload(uint32_t row) {
+    Status read_payload(uint32_t row, std::string& out) {
         if (list_.with_payload.kind == request::WithPayload::Kind::include &&
-            list_.with_payload.paths.empty())
-            return std::string(payload::empty_payload());
-        if (columns_) {
-            std::string part;
-            GRAPE_ASSIGN(const bool is_known, columns_->read(row, part));
-            if (is_known) return part;
+            list_.with_payload.paths.empty()) {
+            out = payload::empty_payload();
+            return {};
         }
-        GRAPE_ASSIGN(std::string whole, shard_.payload(row));
-        if (list_.with_payload.kind == request::WithPayload::Kind::all) return whole;
-        return payload::encode_payload_value(
-            payload::select_payload(payload::PayloadView(whole), included_, excluded_));
+        if (columns_) {
+            GRAPE_ASSIGN(const bool is_known, columns_->read(row, out));
+            if (is_known) return {};
+        }
+        GRAPE_ASSIGN(out, shard_.payload(row));
+        if (list_.with_payload.kind == request::WithPayload::Kind::all) return {};
+        out = payload::encode_payload_value(
+            payload::select_payload(payload::PayloadView(out), included_, excluded_));
+        return {};
     }
     Result<std::vector<reply::ReplyVector>> read_vectors(uint32_t row) const;
 
@@ -90,7 +90,8 @@ Status measure_lists(std::span<const PointList> lists, size_t done, ReplySize si
     for (const PointList& list : lists) {
         ListReader reader(list);
         for (const uint32_t row : std::span(list.rows).subspan(std::exchange(done, 0))) {
-            GRAPE_ASSIGN(const reply::ReplyPoint point, reader.read(row));
+            reply::ReplyPoint point;
+            GRAPE_TRY(reader.read(row, point));
             GRAPE_TRY(size.add(ReplySize::bytes_of(point)));
         }
     }
@@ -100,7 +101,7 @@ Status measure_lists(std::span<const PointList> lists, size_t done, ReplySize si
 }  // namespace
 
 Status read_lists(const snapshot::Services& services, std::span<const PointList> lists,
-                  const TakePoint& take) {
+                  const AddPoint& add) {
     uint64_t count = 0;
     for (const PointList& list : lists) count += list.rows.size();
     ReplySize size(services.sizes.reply_bytes_max, count);
@@ -109,11 +110,11 @@ Status read_lists(const snapshot::Services& services, std::span<const PointList>
         ListReader reader(list);
         for (size_t i = 0; i < list.rows.size(); ++i) {
             if (size.should_measure()) GRAPE_TRY(measure_lists(lists.subspan(number), i, size));
-            GRAPE_ASSIGN(reply::ReplyPoint point, reader.read(list.rows[i]));
+            reply::ReplyPoint& point = add(number);
+            GRAPE_TRY(reader.read(list.rows[i], point));
             const uint64_t bytes = ReplySize::bytes_of(point);
             GRAPE_TRY(list.reader.take_memory(bytes));
             GRAPE_TRY(size.add(bytes));
-            take(number, std::move(point));
         }
     }
     return {};
@@ -124,10 +125,8 @@ Result<std::vector<reply::ReplyPoint>> read_list(const snapshot::Services& servi
     constexpr size_t kReservedMax = 1 << 14;  // a longer list may yet be refused
     std::vector<reply::ReplyPoint> out;
     out.reserve(std::min(list.rows.size(), kReservedMax));
-    const auto take = [&out](size_t, reply::ReplyPoint&& point) {
-        out.push_back(std::move(point));
-    };
-    GRAPE_TRY(read_lists(services, std::span(&list, 1), take));
+    const auto add = [&out](size_t) -> reply::ReplyPoint& { return out.emplace_back(); };
+    GRAPE_TRY(read_lists(services, std::span(&list, 1), add));
     return out;
 }
 

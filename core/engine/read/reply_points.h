@@ -17,12 +17,13 @@ struct PointList {
     std::vector<uint32_t> rows = {};
 };
 
-using TakePoint = std::function<void(size_t list, reply::ReplyPoint&& point)>;
+// Adds an empty point to the reply, for the next row of a list.
+using AddPoint = std::function<reply::ReplyPoint&(size_t list)>;
 
-// Passes all points to `take`, in order, and reserves their memory in their readers. Returns
-// Code::limit if they are too large for one reply.
+// Fills a point from `add` for each row, in order, and reserves their memory in their readers.
+// Returns Code::limit if they are too large for one reply.
 base::Status read_lists(const snapshot::Services& services, std::span<const PointList> lists,
-                        const TakePoint& take);
+                        const AddPoint& add);
 base::Result<std::vector<reply::ReplyPoint>> read_list(const snapshot::Services& services,
                                                        const PointList& list);
 

@@ -152,15 +152,16 @@ Status SearchBatch::add_order_values(size_t index) {
 
 Result<reply::QueryBatchReply> SearchBatch::run() {
     while (searches_.size() < requests_.size()) GRAPE_TRY(run_part());
-    const auto take = [this](size_t index, reply::ReplyPoint&& point) {
+    const auto add = [this](size_t index) -> reply::ReplyPoint& {
         std::vector<reply::ScoredPoint>& points = out_.results[index].points;
         // Larger replies grow step by step, while their memory is reserved.
         if (points.empty()) points.reserve(std::min<size_t>(lists_[index].rows.size(), 128));
         const Search& search = searches_[index];
         const size_t place = static_cast<size_t>(search.skipped) + points.size();
-        points.push_back({std::move(point), search.result->ranking.hits[place].score});
+        points.emplace_back().score = search.result->ranking.hits[place].score;
+        return points.back().point;
     };
-    GRAPE_TRY(read_lists(services_, lists_, take));
+    GRAPE_TRY(read_lists(services_, lists_, add));
     for (size_t i = 0; i < requests_.size(); ++i) GRAPE_TRY(add_order_values(i));
     return std::move(out_);
 }

@@ -46,14 +46,30 @@ FieldColumn::FieldColumn(const ShardSource& shard, const payload::JsonPath& path
         field_ = nullptr;
 }
 
+Result<bool> FieldColumn::read_source(size_t number, uint32_t row, uint64_t version) {
+    constexpr size_t kScanStepsMin = 16;
+    const index::field::FieldSource& source = *field_->sources[number];
+    const index::field::FieldSegment* const segment = source.as_segment();
+    if (segment != nullptr && !segment->interval().contains(version)) return false;
+    if (segment == nullptr || steps_ < kScanStepsMin || !EntryRun::suits(segment->section())) {
+        last_run_ = SIZE_MAX;
+        return source.read(row, version, values_);
+    }
+    runs_.resize(field_->sources.size());
+    const bool is_kept = std::exchange(last_run_, number) == number;
+    return runs_[number].read(segment->section(), row, is_kept, values_);
+}
+
 Result<const FieldValues*> FieldColumn::read(uint32_t row) {
     constexpr const FieldValues* kUnknown = nullptr;
     if (!exists()) return kUnknown;
     GRAPE_TRY(shard_->stop().check());
     const uint64_t version = shard_->written_at(row);
     if (version <= field_->covered_after || version > field_->covered_until) return kUnknown;
-    for (const auto& source : field_->sources) {
-        GRAPE_ASSIGN(const bool is_found, source->read(row, version, values_));
+    constexpr uint32_t kStepMax = 16;
+    steps_ = row - std::exchange(last_row_, row) <= kStepMax ? steps_ + 1 : 0;
+    for (size_t i = 0; i < field_->sources.size(); ++i) {
+        GRAPE_ASSIGN(const bool is_found, read_source(i, row, version));
         if (!is_found) continue;
         const bool may_be_damaged = values_.size() == 0 && values_.facts.form == ValueForm::unknown;
         return values_.facts.has_other || may_be_damaged ? kUnknown : &values_;
@@ -112,7 +128,6 @@ Result<bool> ColumnPayloads::append_object(uint32_t row, std::span<Member> membe
         value_ends[count++] = values.size();
     }
     std::copy_n(value_ends, count, ends + count);
-    out.reserve(out.size() + 2 + 2 * count + keys.size() + values.size());
     payload::append_container(out, payload::kTagObject, {ends, 2 * count}, keys, values);
     return true;
 }

@@ -3,6 +3,7 @@
 // Not thread-safe: belongs to one request, like its ShardSource.
 #pragma once
 
+#include "core/query/column/entry_run.h"
 #include "core/query/shard_source.h"
 
 namespace grape::query::column {
@@ -19,9 +20,15 @@ class FieldColumn {
     base::Result<const index::field::FieldValues*> read(uint32_t row);
 
   private:
+    base::Result<bool> read_source(size_t number, uint32_t row, uint64_t version);
+
     const ShardSource* shard_;
     const FieldIndex* field_;  // null if no index can serve
     index::field::FieldValues values_;
+    uint32_t last_row_ = 0;
+    size_t steps_ = 0;            // how many rows in a row were just after the one before
+    std::vector<EntryRun> runs_;  // by source; empty until the reads look like a scan
+    size_t last_run_ = SIZE_MAX;  // the one that has filled `values_`
 };
 
 // The part of payloads that some paths select.
