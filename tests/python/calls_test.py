@@ -6,6 +6,7 @@ import os
 import pathlib
 import random
 import re
+from collections import OrderedDict
 
 import grapedb
 import numpy as np
@@ -105,6 +106,27 @@ def test_searches_without_json_find_the_same():
                 for form in (query, np.array(query), np.array(query, np.float32), np.repeat(query, 2)[::2]):
                     assert plain(c.search(form, **options)) == wanted, options
                 assert [plain(each) for each in c.search_many(np.array([query] * 2), **options)] == [wanted] * 2
+
+
+def test_groups_and_words_without_json_have_the_same_results_and_errors():
+    def outcome(search, *arguments, **options):
+        try:
+            return repr([(each, getattr(each, "score", 0)) for each in search(*arguments, **options)])
+        except grapedb.Error as error:
+            return error.reason, error.field, str(error)
+
+    rng = random.Random(SEED)
+    with grapedb.open(":memory:") as db:
+        c = fill(db)
+        c.create_index("kind", "text")
+        for _ in range(500):
+            options = {**some_options(rng), "payload": rng.choice([True, False, ["n"]]), "vectors": rng.random() < 0.3}
+            text = {rng.choice(["kind"] * 5 + ["n", "", "a.", 1]): rng.choice(["a", 'b "a"\n', "", "é", "\ud800", 1])}
+            assert outcome(c.search, text=text, **options) == outcome(c.search, text=OrderedDict(text), **options)
+            options.pop("offset", 0)
+            options |= {"by": rng.choice(["n", "n", "kind", "né", "", "a."]), "size": rng.choice([1, 3, 3, 0, 2**63])}
+            query = [rng.random() for _ in range(rng.choice([4, 4, 4, 3]))]
+            assert outcome(c.search_groups, query, **options) == outcome(c.search_groups, tuple(query), **options)
 
 
 def test_searches_without_json_fail_in_the_same_way():

@@ -136,7 +136,7 @@ class Connection(_Connection):
         return self.native.request(_native.MIXED, *encode(message))
 
     def read_flat(self, message: bytes, blobs: Sequence[Any] = ()) -> _native.Buffer:
-        """Sends the result of `encode_search()` or `encode_get()`."""
+        """Sends the result of `encode_search()`, `encode_groups()` or `encode_get()`."""
         return self.native.request(_native.FLATBUFFERS, message, blobs)
 
     def call(self, function: Callable[P, R], *args: P.args, **kwargs: P.kwargs) -> R:

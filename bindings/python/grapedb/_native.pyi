@@ -110,4 +110,7 @@ def encode_search(query: Any, collection: str, transaction: int | None, limit: i
                   payload: object, vectors: object, using: str, offset: int, score_threshold: float | None,
                   exact: bool, ef: int | None, recall: float | None, /) -> bytes | None:
     """Returns a request as FlatBuffers, or None if an argument does not have the plainest type. `query` is
-    a list or an array of floats, or the number of rows in blob 0, for a batch."""
+    a list or an array of floats, a query as JSON, or the number of rows in blob 0, for a batch."""
+
+def encode_groups(by: str, size: int, /, *search: Any) -> bytes | None:
+    """Like `encode_search()`, for one search in groups."""

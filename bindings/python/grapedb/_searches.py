@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from json.encoder import encode_basestring
 from typing import Any, cast
 
 import numpy as np
@@ -54,6 +55,14 @@ def queries_json(values: Vectors | Sequence[Query]) -> list[Any]:
 def filter_text(value: FilterLike) -> str:
     """Returns a filter as JSON."""
     return requests.encode({"search": {"filter": filter_json(value)}})[0][len('{"search":{"filter":'):-2].decode()
+
+
+def words_query(text: object) -> tuple[str, str] | None:
+    """Returns the field and the query as JSON, if `text` is a plain dictionary with the words for one field."""
+    if type(text) is not dict or len(text) != 1:
+        return None
+    (field, words), = text.items()
+    return (field, f'{{"text":{encode_basestring(words)}}}') if type(words) is str else None
 
 
 def _prefetch_json(value: Prefetch) -> list[Any]:

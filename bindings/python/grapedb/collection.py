@@ -15,7 +15,7 @@ from . import _searches as searches
 from . import _texts as text_search
 from ._collection_writes import _CollectionWrites
 from ._frames import Named, arrow_table, data_frame, need
-from ._native import Buffer, encode_get, encode_search, read_groups, read_points
+from ._native import Buffer, encode_get, encode_groups, encode_search, read_groups, read_points
 from ._types import (Durability, FieldType, PayloadSelection, PointId, PointIds, Prefetch, Query,
                      VectorParams, Vectors, VectorSelection)
 from .embedders import Reranker
@@ -255,6 +255,13 @@ class Collection(_CollectionWrites):
                 score_threshold, exact, ef, recall)
             if found is not None:
                 return found
+        elif query is None and prefetch is None and (words := searches.words_query(text)) is not None:
+            found = self._connection.search(
+                words[1], self.name, self._transaction, limit,
+                None if filter is None else searches.filter_text(filter), payload, vectors, words[0], offset,
+                score_threshold, False, None, None)
+            if found is not None:
+                return found
         body = searches.search_body(
             query, text, prefetch, limit=limit, offset=offset, filter=filter, using=using,
             lookup_from=lookup_from, score_threshold=score_threshold, exact=exact, ef=ef, recall=recall)
@@ -349,11 +356,20 @@ class Collection(_CollectionWrites):
 
         The other options are those of `search()`.
         """
-        body = searches.search_body(
-            query, text, prefetch, limit=limit, filter=filter, using=using, lookup_from=lookup_from,
-            score_threshold=score_threshold, exact=exact, ef=ef, recall=recall) | searches.parts(payload, vectors)
-        reply = self._read("query_points_groups", {**body, "group_by": by, "group_size": size,
-                                                   "with_lookup": lookup})
+        message = None
+        if type(query) in searches.PLAIN_VECTORS and all(each is None for each in (lookup, text, prefetch, lookup_from)):
+            message = encode_groups(
+                by, size, query, self.name, self._transaction, limit,
+                None if filter is None else searches.filter_text(filter), payload, vectors, using, 0,
+                score_threshold, exact, ef, recall)
+        if message is not None:
+            reply = self._connection.read_flat(message)
+        else:
+            body = searches.search_body(
+                query, text, prefetch, limit=limit, filter=filter, using=using, lookup_from=lookup_from,
+                score_threshold=score_threshold, exact=exact, ef=ef, recall=recall) | searches.parts(payload, vectors)
+            reply = self._read("query_points_groups", {**body, "group_by": by, "group_size": size,
+                                                       "with_lookup": lookup})
         return replies.groups(reply, read_groups(reply))
 
     def nearest_pairs(self, sample: int = 10, limit: int = 3, *, using: str = "",

@@ -95,6 +95,8 @@ PyMethodDef functions[] = {
     {"read_arrays", read_reply<read_arrays>, METH_O, nullptr},
     {"encode_get", reinterpret_cast<PyCFunction>(reinterpret_cast<void (*)()>(encode_get)),
      METH_FASTCALL, nullptr},
+    {"encode_groups", reinterpret_cast<PyCFunction>(reinterpret_cast<void (*)()>(encode_groups)),
+     METH_FASTCALL, nullptr},
     {"encode_search", reinterpret_cast<PyCFunction>(reinterpret_cast<void (*)()>(encode_search)),
      METH_FASTCALL, nullptr},
     {nullptr, nullptr, 0, nullptr},

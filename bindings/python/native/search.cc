@@ -59,21 +59,21 @@ struct PayloadChoice {
     std::vector<std::string_view> keys;
 };
 
-bool read(PyObject* value, PayloadChoice& out) {
-    constexpr Py_ssize_t kKeysMax = 16;
+bool is_plain_key(std::string_view key) {
     constexpr size_t kKeyBytesMax = 64;
-    const auto is_plain = [](char each) {
+    return !key.empty() && key.size() <= kKeyBytesMax && std::ranges::all_of(key, [](char each) {
         return each == '_' || (each >= '0' && each <= '9') ||
                ((each | 32) >= 'a' && (each | 32) <= 'z');
-    };
+    });
+}
+
+bool read(PyObject* value, PayloadChoice& out) {
+    constexpr Py_ssize_t kKeysMax = 16;
     if (!PyList_CheckExact(value)) return read(value, out.is_all);
     if (PyList_Size(value) > kKeysMax) return false;
     for (Py_ssize_t i = 0; i < PyList_Size(value); i++) {
         std::string_view& key = out.keys.emplace_back();
-        if (!read(PyList_GetItem(value, i), key) || key.empty() || key.size() > kKeyBytesMax ||
-            !std::ranges::all_of(key, is_plain)) {
-            return false;
-        }
+        if (!read(PyList_GetItem(value, i), key) || !is_plain_key(key)) return false;
     }
     return !out.keys.empty();
 }
@@ -181,10 +181,26 @@ PyObject* bytes_of(const Builder& builder) {
                                      builder.GetSize());
 }
 
-// Writes one search for `vector`, or for row 0 of blob 0 if that is empty, or a batch for `rows`.
-void write_request(const Options& options, const std::vector<float>& vector,
-                   std::optional<uint64_t> rows, Builder& builder) {
-    const bool is_batch = rows.has_value();
+// What to search for. With none of these, it is row 0 of blob 0.
+struct Wanted {
+    std::vector<float> vector;
+    std::optional<std::string_view> json;
+    std::optional<uint64_t> rows;  // of blob 0, for a batch
+
+    bool take(PyObject* query) {
+        if (PyUnicode_CheckExact(query)) return read(query, json);
+        return PyLong_CheckExact(query) ? read(query, rows) : read_vector(query, vector);
+    }
+};
+
+struct Grouping {
+    std::string_view by;  // empty: no groups
+    uint64_t size = 0;
+};
+
+void write_request(const Options& options, const Wanted& wanted, Builder& builder,
+                   const Grouping& groups = {}) {
+    const bool is_batch = wanted.rows.has_value();
     // All searches of a batch share these parts.
     const auto collection = builder.CreateString(options.collection);
     const auto name = options.vector_name.empty() ? 0 : builder.CreateString(options.vector_name);
@@ -193,27 +209,38 @@ void write_request(const Options& options, const std::vector<float>& vector,
     const auto payload = has_payload ? add_selector(builder, options.payload) : 0;
     const auto vectors = options.vectors ? fb::CreateSelector(builder, fb::SelectorKind::ALL) : 0;
     const auto params = add_params(builder, options);
-    const auto add_search = [&](flatbuffers::Offset<fb::DenseVector> query) {
-        return fb::CreateQueryPoints(builder, is_batch ? 0 : collection, fb::Query::DenseVector,
-                                     query.Union(), name, options.limit, options.offset,
-                                     options.score_threshold, params, filter, payload, vectors);
+    const auto add_search = [&]<typename Table>(flatbuffers::Offset<Table> query) {
+        return fb::CreateQueryPoints(builder, is_batch ? 0 : collection,
+                                     fb::QueryTraits<Table>::enum_value, query.Union(), name,
+                                     options.limit, options.offset, options.score_threshold, params,
+                                     filter, payload, vectors);
     };
     const auto add_row = [&](size_t row) {
         return add_search(fb::CreateDenseVector(builder, fb::CreateBlobRow(builder, 0, row)));
     };
+    const auto add_single = [&] {
+        if (wanted.json)
+            return add_search(fb::CreateJsonQuery(builder, builder.CreateString(*wanted.json)));
+        if (wanted.vector.empty()) return add_row(0);
+        const auto data =
+            builder.CreateVector(reinterpret_cast<const uint8_t*>(wanted.vector.data()),
+                                 wanted.vector.size() * sizeof(float));
+        return add_search(fb::CreateDenseVector(builder, 0, data));
+    };
     flatbuffers::Offset<void> body;
+    auto type = fb::RequestBody::QueryPoints;
     if (is_batch) {
         const auto searches =
-            builder.CreateVector<flatbuffers::Offset<fb::QueryPoints>>(*rows, add_row);
+            builder.CreateVector<flatbuffers::Offset<fb::QueryPoints>>(*wanted.rows, add_row);
         body = fb::CreateQueryBatch(builder, collection, searches).Union();
-    } else if (vector.empty()) {
-        body = add_row(0).Union();
+        type = fb::RequestBody::QueryBatch;
+    } else if (!groups.by.empty()) {
+        const auto by = builder.CreateString(groups.by);
+        body = fb::CreateQueryGroups(builder, add_single(), by, groups.size).Union();
+        type = fb::RequestBody::QueryGroups;
     } else {
-        const auto data = builder.CreateVector(reinterpret_cast<const uint8_t*>(vector.data()),
-                                               vector.size() * sizeof(float));
-        body = add_search(fb::CreateDenseVector(builder, 0, data)).Union();
+        body = add_single().Union();
     }
-    const auto type = is_batch ? fb::RequestBody::QueryBatch : fb::RequestBody::QueryPoints;
     fb::FinishRequestBuffer(builder,
                             fb::CreateRequest(builder, type, body, 0, options.transaction));
 }
@@ -225,13 +252,8 @@ PyObject* with_search(PyObject* const* arguments, Py_ssize_t count, const Use& u
         return PyErr_Format(PyExc_TypeError, "expected %zd arguments", kArguments);
     try {
         Options options;
-        std::vector<float> vector;
-        std::optional<uint64_t> rows;
-        const bool is_batch = PyLong_CheckExact(arguments[0]);
-        if (options.take(arguments + 1) &&
-            (is_batch ? read(arguments[0], rows) : read_vector(arguments[0], vector))) {
-            return use(options, vector, rows);
-        }
+        Wanted wanted;
+        if (options.take(arguments + 1) && wanted.take(arguments[0])) return use(options, wanted);
         PyErr_Clear();
         Py_RETURN_NONE;
     } catch (const std::bad_alloc&) {
@@ -242,9 +264,24 @@ PyObject* with_search(PyObject* const* arguments, Py_ssize_t count, const Use& u
 }  // namespace
 
 PyObject* encode_search(PyObject*, PyObject* const* arguments, Py_ssize_t count) {
-    return with_search(arguments, count, [](const Options& options, const auto& vector, auto rows) {
+    return with_search(arguments, count, [](const Options& options, const Wanted& wanted) {
         Builder builder;
-        write_request(options, vector, rows, builder);
+        write_request(options, wanted, builder);
+        return bytes_of(builder);
+    });
+}
+
+PyObject* encode_groups(PyObject*, PyObject* const* arguments, Py_ssize_t count) {
+    if (count < 2) return PyErr_Format(PyExc_TypeError, "expected a field and a size");
+    return with_search(arguments + 2, count - 2, [=](const Options& options, const Wanted& wanted) {
+        Grouping groups;
+        if (!read(arguments[0], groups.by) || !is_plain_key(groups.by) ||
+            !read(arguments[1], groups.size) || groups.size == 0) {
+            PyErr_Clear();
+            return Py_NewRef(Py_None);
+        }
+        Builder builder;
+        write_request(options, wanted, builder, groups);
         return bytes_of(builder);
     });
 }
@@ -262,11 +299,11 @@ PyObject* encode_get(PyObject*, PyObject* const* arguments, Py_ssize_t count) {
 }
 
 PyObject* run_search(grape_db* db, PyObject* const* arguments, Py_ssize_t count) {
-    return with_search(arguments, count, [db](const Options& options, const auto& vector, auto) {
-        if (options.vectors || vector.empty() || vector.size() > UINT32_MAX)
-            return Py_NewRef(Py_None);
+    return with_search(arguments, count, [db](const Options& options, const Wanted& wanted) {
+        const std::vector<float>& vector = wanted.vector;
+        if (options.vectors || wanted.rows || vector.size() > UINT32_MAX) return Py_NewRef(Py_None);
         Builder builder(512);
-        write_request(options, {}, std::nullopt, builder);
+        write_request(options, {{}, wanted.json, std::nullopt}, builder);
         grape_blob blob = {};
         blob.data = vector.data();
         blob.rows = 1;
@@ -278,8 +315,8 @@ PyObject* run_search(grape_db* db, PyObject* const* arguments, Py_ssize_t count)
         grape_error error;
         const grape_status status = until_ctrl_c([&] {
             return grape_request(db, GRAPE_FLATBUFFERS | uint32_t{GRAPE_BINARY_PAYLOADS},
-                                 builder.GetBufferPointer(), builder.GetSize(), &blob, 1, &reply,
-                                 &error);
+                                 builder.GetBufferPointer(), builder.GetSize(), &blob,
+                                 vector.empty() ? 0 : 1, &reply, &error);
         });
         return status < 0 ? raise(error) : read_hits(reply).release();
     });
