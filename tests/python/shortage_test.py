@@ -105,7 +105,7 @@ def test_space_runs_out_and_comes_back(folder):
 
 
 @pytest.mark.mounts
-@pytest.mark.parametrize("state", ["open", "closed", "killed"])
+@pytest.mark.parametrize("state", ["open", "closed", "killed", "backup"])
 def test_deletions_work_on_a_disk_that_another_program_has_filled(folder, state):
     with small_disk(folder, "60m"):
         db = grapedb.open(f"{folder}/db", background=state == "open")
@@ -113,11 +113,15 @@ def test_deletions_work_on_a_disk_that_another_program_has_filled(folder, state)
         db.create_collection("c", dim=1).upsert(range(99), [[1]] * 99, [{"t": os.urandom(9000).hex()}] * 99)
         if state == "killed":
             subprocess.run(["cp", "-a", "--sparse=never", "db", "killed"], cwd=folder, check=True)
+        if state == "backup":
+            db.backup(f"{folder}/backup")
         if state != "open":
             db.close()
+        if state == "backup":  # Its files are links to those of the database.
+            subprocess.run(["rm", "-r", "db"], cwd=folder, check=True)
         with without_space(folder):
             if state != "open":
-                db = grapedb.open(f"{folder}/{'killed' if state == 'killed' else 'db'}")
+                db = grapedb.open(f"{folder}/{'db' if state == 'closed' else state}")
             assert not succeeds(db.collection("old").upsert, range(2000), np.ones((2000, 1024)))
             db.collection("c").delete(range(9))
             for number in range(2000 * (state == "closed")):
