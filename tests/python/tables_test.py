@@ -382,11 +382,12 @@ def test_a_huge_decimal_in_any_batch_makes_its_column_text():
     chunks = pa.Table.from_batches(table.to_batches(100))
     joined = pl.concat([pl.from_arrow(table[:100]), pl.from_arrow(table[100:])])
     for make in (lambda: chunks, lambda: pyarrow.parquet.ParquetFile("huge.parquet"), lambda: frame, lambda: joined,
-                 chunks.to_reader, joined.lazy, lambda: pyarrow.dataset.dataset("huge.parquet"),
-                 lambda: duckdb.sql("FROM 'huge.parquet'")):
+                 lambda: pyarrow.dataset.dataset("huge.parquet")):
         points = fresh()
         for write in (points.upsert, lambda given, points=points: points.set_payloads(given, ["huge"], missing="keep")):
             write(make())
             assert [point.payload for point in points.get_many([1, count - 2, count - 1])] == [
                 {"huge": "1", "small": 1}, {"huge": None, "small": count - 2}, {"huge": str(2**64), "small": count - 1}]
     assert frame["huge"][1] == 1
+    points.upsert(table[:1].append_column("round", pa.array([decimal.Decimal("1E30")], pa.decimal128(38, -2))))
+    assert points.get(0).payload["round"] == str(10**30)

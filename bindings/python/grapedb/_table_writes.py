@@ -31,7 +31,7 @@ class TableWriter:
         options: dict[str, Any] = {}
         payloads = None if payloads is None else as_list(payloads, "payloads")
         with self._noting_progress():
-            for part in tables.parts_of_one_type(table, self._options["id"]):
+            for part in tables.parts(tables.with_one_type(table, self._options["id"])):
                 source, names, dense = tables.columns_of(part)
                 chosen = options["vectors"] if options else tables.vector_columns(vectors, names, dense, self._params)
                 fields = tables.payload_columns(payloads, names, [self._options["id"], *chosen.values()])
@@ -49,7 +49,7 @@ class TableWriter:
             raise InvalidError(f'missing: expected "error", "keep" or "delete", got {missing!r}')
         columns, key = None if columns is None else as_list(columns, "columns"), self._options["id"]
         with self._noting_progress():
-            for part in tables.parts_of_one_type(table, key, _NO_TABLE):
+            for part in tables.parts(tables.with_one_type(table, key), _NO_TABLE):
                 source, names, dense = tables.columns_of(part, _NO_TABLE)
                 fields = _fields_to_set(columns, names, dense + tables.vector_names(self._params), key)
                 for piece in tables.slices(part, source, list(dict.fromkeys([key, *fields]))):

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import decimal
-import importlib.util
-import itertools
 import json
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping
@@ -66,13 +64,9 @@ def parts(table: Any, no_table: str = _NO_TABLE) -> Iterator[Any]:
 def huge_columns(schema: Any, scan: Callable[[list[str]], Iterable[Any]]) -> set[str]:
     """Returns Arrow's columns of whole decimals in which any number has more than 64 bits."""
     names = [each.name for each in schema if schema.names.count(each.name) == 1
-             and _is_wide(getattr(each.type, "precision", 0), getattr(each.type, "scale", 1))]
+             and getattr(each.type, "scale", 1) <= 0 and each.type.precision - each.type.scale > _DIGITS_OF_64_BITS]
     return {name for batch in (scan(names) if names else ()) for name in names
             if _is_huge(*need("pyarrow.compute").min_max(batch[name]).as_py().values())}
-
-
-def _is_wide(precision: int, scale: int) -> bool:
-    return scale <= 0 and precision - scale > _DIGITS_OF_64_BITS
 
 
 def _is_huge(*numbers: Any) -> bool:
@@ -81,15 +75,17 @@ def _is_huge(*numbers: Any) -> bool:
 
 def with_texts(batch: Any, names: Iterable[str]) -> Any:
     for name in names:
-        batch = batch.set_column(batch.schema.get_field_index(name), name, batch[name].cast("string"))
+        whole = batch[name].cast(need("pyarrow").decimal256(76, 0))  # A negative scale would give an exponent.
+        batch = batch.set_column(batch.schema.get_field_index(name), name, whole.cast("string"))
     return batch
 
 
-def parts_of_one_type(table: Any, id_column: str, no_table: str = _NO_TABLE) -> Iterator[Any]:
-    """A number of more than 64 bits makes its column text, but only in its own batch. This does it for all parts."""
+def with_one_type(table: Any, id_column: str) -> Any:
+    """A number of more than 64 bits makes its column text, but only in its own batch. If the table can be read
+    twice, this does it for all batches."""
     package = package_of(table)
-    if package == "pandas" and hasattr(table, "columns"):
-        for position, (name, kind) in enumerate(table.dtypes.items() if len(table) > ROWS else ()):
+    if package == "pandas" and hasattr(table, "columns") and len(table) > ROWS:
+        for position, (name, kind) in enumerate(table.dtypes.items()):
             values = table.iloc[:, position].tolist() if kind.kind == "O" and name != id_column else []
             if decimal.Decimal in map(type, values) and _are_texts(list(filter(_is_finite, values))):
                 table = table.copy(deep=False)
@@ -105,40 +101,11 @@ def parts_of_one_type(table: Any, id_column: str, no_table: str = _NO_TABLE) -> 
         huge = huge_columns(table.schema_arrow, lambda names: table.iter_batches(columns=names)) - {id_column}
         if huge:
             return (with_texts(each, huge).replace_schema_metadata() for each in parts(table))
-    elif not isinstance(table, Iterator) or hasattr(table, "__arrow_c_stream__"):  # An iterator has several tables.
-        return _read_once(table, id_column, no_table)
-    return parts(table, no_table)
-
-
-def _read_once(table: Any, id_column: str, no_table: str) -> Iterator[Any]:
-    """If a column could have numbers of more than 64 bits, the whole table passes through a temporary file."""
-    rest = parts(table, no_table)
-    if (first := next(rest, None)) is None:
-        return
-    stream = first.__arrow_c_stream__()
-    forms = [form[2:].split(",") for name, form, _ in _native.arrow_columns(stream)
-             if form.startswith("d:") and name != id_column]
-    rest = itertools.chain([_streaming(stream) if first is table else first], rest)
-    if not any(_is_wide(int(form[0]), int(form[1])) for form in forms) or not importlib.util.find_spec("pyarrow"):
-        yield from rest
-        return
-    import tempfile
-
-    pyarrow = need("pyarrow")
-    readers = map(pyarrow.RecordBatchReader.from_stream, rest)
-    reader = next(readers)
-    with tempfile.TemporaryFile() as file:
-        with pyarrow.ipc.new_stream(file, reader.schema) as writer:
-            batches = itertools.chain(reader, itertools.chain.from_iterable(readers))
-            huge = huge_columns(reader.schema, lambda _: (writer.write_batch(each) or each for each in batches))
-            for each in batches:
-                writer.write_batch(each)
-        file.seek(0)
-        yield from (with_texts(each, huge - {id_column}) for each in pyarrow.ipc.open_stream(file))
-
-
-def _streaming(stream: Any) -> Any:
-    return SimpleNamespace(__arrow_c_stream__=lambda requested_schema=None: stream)
+    elif package == "pyarrow" and hasattr(table, "get_fragments") and hasattr(table, "files"):  # a dataset
+        huge = huge_columns(table.schema, lambda names: table.to_batches(columns=names)) - {id_column}
+        if huge:
+            return (with_texts(each, huge) for each in parts(table))
+    return table
 
 
 def parquet_batches(file: Any) -> Iterator[Any]:
@@ -234,7 +201,8 @@ def slices(part: Any, source: Any, names: list[str]) -> Iterator[Any]:
     elif package_of(part) == "polars":
         yield from part[names].iter_slices(ROWS)
     else:
-        for batch in need("pyarrow").RecordBatchReader.from_stream(_streaming(source)):
+        stream = SimpleNamespace(__arrow_c_stream__=lambda requested_schema=None: source)
+        for batch in need("pyarrow").RecordBatchReader.from_stream(stream):
             yield from (batch.select(names).slice(first, ROWS) for first in range(0, len(batch), ROWS))
 
 
