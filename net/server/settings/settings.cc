@@ -402,12 +402,11 @@ Verdict verdict_on(std::string Settings::*secret, const Settings& given, const S
     if (secret == &Settings::encryption_key || secret == &Settings::embedder_key ||
         secret == &Settings::cluster_token)
         return Verdict::use;
-    if (running == nullptr) {
-        const bool is_closed = is_loopback(given.host) || given.verify_client_certificate;
+    // A reload does not change the address, and never makes a variable a key.
+    const bool is_closed = is_loopback(running != nullptr ? running->host : given.host) ||
+                           given.verify_client_certificate;
+    if (running == nullptr || running->*secret == given.*secret)
         return is_closed || !has_real_key(given) ? Verdict::use : Verdict::ignore;
-    }
-    // A reload never makes a variable a key.
-    if (running->*secret == given.*secret) return Verdict::use;
     return has_real_key(given) && (running->*secret).empty() ? Verdict::ignore : Verdict::refuse;
 }
 
