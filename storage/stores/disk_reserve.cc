@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "storage/key_format.h"
+
 namespace grape::storage::stores {
 
 using base::Status;
@@ -52,13 +54,32 @@ Status DiskReserve::renew(const LevelDbInstance& store, uint64_t bytes) {
     GRAPE_ASSIGN(const uint64_t tables, store.table_bytes("", "\xff"));
     const uint64_t logged = store.logged_bytes();
     const uint64_t credit = bytes + std::max(kCreditBytesMin, logged / 4);
-    Status resized =
-        resize(3 * kOpeningBytes + logged + credit + std::min(tables / 32, kDeletionBytesMax));
+    Status resized = resize(3 * kOpeningBytes + logged + credit + undo_bytes_.value_or(0) +
+                            std::min(tables / 32, kDeletionBytesMax));
     if (resized.reason() == base::Reason::no_space) return resized;
     GRAPE_TRY(check_free(credit + std::min(tables + logged, kCompactionBytesMax)));
     credit_bytes_ = credit;
     is_released_ = false;
     return {};
+}
+
+// The removal of a key goes to a log and then to a table, and allow_upkeep() wants room to spare.
+void DiskReserve::note_batch(const WriteBatch& batch) {
+    constexpr uint64_t kCopies = 3, kEntryBytes = 16;
+    if (path_.empty()) return;
+    const std::string undo = undo_key();
+    uint64_t bytes = 0;
+    batch.for_each(
+        [&](std::string_view key, std::string_view) {
+            bytes += key.size() + kEntryBytes;
+            if (key == undo) undo_bytes_ = undo_bytes_.value_or(0);
+        },
+        [&](std::string_view key) {
+            if (key == undo) undo_bytes_.reset();
+        });
+    if (!undo_bytes_ || !batch.adds_data) return;
+    *undo_bytes_ += kCopies * bytes;
+    credit_bytes_ = 0;
 }
 
 Status DiskReserve::allow_new_data(const LevelDbInstance& store, uint64_t bytes) {

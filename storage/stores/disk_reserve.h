@@ -4,6 +4,9 @@
 // Not thread-safe: the store uses it while it holds the lock for writes.
 #pragma once
 
+#include <optional>
+
+#include "storage/store.h"
 #include "storage/stores/leveldb_instance.h"
 
 namespace grape::storage::stores {
@@ -17,6 +20,9 @@ class DiskReserve {
     // would take space that deletions need, or that the next opening needs.
     base::Status allow_new_data(const LevelDbInstance& store, uint64_t bytes);
     base::Status allow_upkeep(const LevelDbInstance& store, uint64_t bytes, bool frees_files);
+    // Call this before those. While a commit is written in several batches, the reserve also holds
+    // the space for removing their keys again.
+    void note_batch(const WriteBatch& batch);
     // Gives the space to the file system, until there is room for new data again.
     void release();
     bool is_released() const { return is_released_; }
@@ -31,6 +37,7 @@ class DiskReserve {
 
     const base::Path path_;
     uint64_t credit_bytes_ = 0;  // how much more may be written with the file's current size
+    std::optional<uint64_t> undo_bytes_;  // missing if no commit is unfinished
     bool is_released_ = false;
 };
 

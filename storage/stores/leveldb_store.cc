@@ -340,6 +340,7 @@ Status LevelDbStore::write_if_room(const WriteBatch& batch, leveldb::WriteBatch&
     const uint64_t bytes = batch.size_bytes() + kEntryBytes * batch.count();
     GRAPE_ASSIGN(const Instance instance, writer());
     try {
+        reserve_.note_batch(batch);
         GRAPE_TRY(batch.adds_data ? reserve_.allow_new_data(*instance, bytes)
                                   : reserve_.allow_upkeep(*instance, bytes, batch.frees_files));
     } catch (const std::bad_alloc&) {

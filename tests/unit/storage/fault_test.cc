@@ -3,6 +3,9 @@
 // must refuse all later writes. After a shortage, it must go on instead.
 #include <gtest/gtest.h>
 
+#include <filesystem>
+
+#include "storage/key_format.h"
 #include "storage/stores/leveldb_store.h"
 #include "tests/unit/storage/store_fixture.h"
 
@@ -101,6 +104,27 @@ class Shortage final : public base::FileFaults {
     }
     std::atomic<int> error{0}, left{0};
 };
+
+TEST(DiskReserve, has_room_to_remove_the_keys_of_an_unfinished_commit) {
+    constexpr uint64_t kKeys = 20'000, kKeyBytes = 200;
+    TemporaryDirectory directory;
+    stores::StoreOptions options = small_options(directory.file("store"));
+    options.reserve = directory.file("RESERVE");
+    const auto store = std::move(stores::open_leveldb_store(options, nullptr)->store);
+    WriteBatch batch;
+    batch.adds_data = true;
+    batch.put(undo_key(), "");
+    for (uint64_t i = 1; i <= kKeys; ++i) {
+        batch.put(std::string(kKeyBytes, 'k') + std::to_string(i), "");
+        if (i % 100 != 0) continue;
+        ASSERT_TRUE(store->write(batch, Sync::no).ok());
+        batch.clear();
+    }
+    EXPECT_GT(std::filesystem::file_size(directory.file("RESERVE")), 2 * kKeys * kKeyBytes);
+    batch.remove(undo_key());
+    ASSERT_TRUE(store->write(batch, Sync::no).ok() && store->settle().ok());
+    EXPECT_LT(std::filesystem::file_size(directory.file("RESERVE")), kKeys * kKeyBytes / 4);
+}
 
 void run_shortages(unsigned seed, int& refusals) {
     std::mt19937 dice(seed);
