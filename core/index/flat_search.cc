@@ -22,16 +22,6 @@ struct Scan {
     }
 };
 
-Status offer(const FlatQuery& query, Candidate candidate) {
-    if (query.test != nullptr) {
-        if (!query.test->may_match(candidate.row)) return {};
-        GRAPE_ASSIGN(const bool matches, query.test->matches(candidate.row));
-        if (!matches) return {};
-    }
-    query.top->offer(candidate);
-    return {};
-}
-
 // Offers the rows of a scored block to the query's heap, except deleted rows and scores outside its
 // bound.
 Status offer_block(const SegmentView& segment, const VectorBlock& block, Scan& scan,
@@ -97,17 +87,13 @@ Status search_unindexed(const SegmentView& segment, uint32_t first, uint32_t end
     return search_segment(segment, first, end, scan, std::span(&query, 1));
 }
 
-Status search_rows(std::span<const uint32_t> rows, const VectorOfRow& vector_of,
-                   const FlatShape& shape, const FlatQuery& query) {
-    const vector::ScoreBlock kernel = vector::score_block(shape.datatype, shape.distance);
-    for (const uint32_t row : rows) {
-        GRAPE_ASSIGN(const VectorBlock block, vector_of(row));
-        if (block.vectors == nullptr) continue;
-        float score = 0;
-        kernel(query.query, block.vectors, 0, 1, shape.dim, &score);
-        const float key = key_of_score(score, shape.distance);
-        if (key <= query.top->bound()) GRAPE_TRY(offer(query, {key, row}));
+Status offer(const FlatQuery& query, Candidate candidate) {
+    if (query.test != nullptr) {
+        if (!query.test->may_match(candidate.row)) return {};
+        GRAPE_ASSIGN(const bool matches, query.test->matches(candidate.row));
+        if (!matches) return {};
     }
+    query.top->offer(candidate);
     return {};
 }
 

@@ -39,12 +39,8 @@ base::Status flat_search(std::span<const SegmentView> segments, const FlatShape&
 base::Status search_unindexed(const SegmentView& segment, uint32_t first, uint32_t end,
                               const FlatShape& shape, const FlatQuery& query);
 
-// Returns the current vector of a row as a block with one vector. `vectors` is null if the row has
-// none.
-using VectorOfRow = std::function<base::Result<VectorBlock>(uint32_t row)>;
-// Searches only the given rows. Faster than flat_search() if there are few of them.
-base::Status search_rows(std::span<const uint32_t> rows, const VectorOfRow& vector_of,
-                         const FlatShape& shape, const FlatQuery& query);
+// Offers a row to the heap of the query, if it passes its test.
+base::Status offer(const FlatQuery& query, Candidate candidate);
 
 // Convert between scores and keys; a smaller key is nearer. NaN becomes the worst possible key, and
 // infinite scores become the largest float, so that the library returns only finite scores.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <functional>
 #include <limits>
 
 #include "core/index/graph/search_limits.h"
@@ -192,13 +193,8 @@ class Search {
             rows_ = filter.possible().list(static_cast<size_t>(filter.count_max()));
         return *rows_;
     }
-    base::Status search_possible() {
-        return index::search_rows(
-            possible_rows(), [this](uint32_t row) { return vector_of(row); }, space_.shape, flat());
-    }
-    base::Result<index::VectorBlock> vector_of(uint32_t row) const {
-        return space_.shard.vector(space_.vector, row);
-    }
+    base::Status search_possible() { return search_rows(possible_rows()); }
+    base::Status search_rows(std::span<const uint32_t> rows);
     // With a score threshold, there may be few results because all other points are too far away.
     bool has_enough() const {
         return query_.score_threshold.has_value() || top_.size() >= std::min(wanted(), matching());
@@ -221,6 +217,9 @@ class Search {
     base::Result<bool> try_graph(SearchWay way);
     base::Result<bool> search_graph(bool by_rows);
     base::Status search_unindexed();
+    // Calls take(i, key) for the row of each item. The key is missing if the row has no vector.
+    template <typename Item, typename RowOf, typename Take>
+    base::Status score_rows(std::span<const Item> items, RowOf row_of, const Take& take) const;
     base::Status exact_keys(std::span<const index::graph::GraphCandidate> candidates,
                             std::span<float> keys) const;
 
@@ -231,37 +230,56 @@ class Search {
     mutable std::optional<std::vector<uint32_t>> rows_;
 };
 
-base::Status Search::exact_keys(std::span<const index::graph::GraphCandidate> candidates,
-                                std::span<float> keys) const {
+template <typename Item, typename RowOf, typename Take>
+base::Status Search::score_rows(std::span<const Item> items, RowOf row_of, const Take& take) const {
     const vector::ScoreBlock kernel =
         vector::score_block(space_.shape.datatype, space_.shape.distance);
     // Looks up several vectors before it reads the first, so that they arrive from memory together.
     constexpr size_t kAtOnce = 16;
     const size_t bytes = vector::row_bytes(space_.shape.datatype, space_.shape.dim);
     std::array<const uint8_t*, kAtOnce> vectors{};
-    for (size_t first = 0; first < candidates.size(); first += kAtOnce) {
+    const auto key_of = [&](const uint8_t* stored) -> std::optional<float> {
+        if (stored == nullptr) return std::nullopt;
+        float score = 0;
+        kernel(query_.vector.data(), stored, 0, 1, space_.shape.dim, &score);
+        return index::key_of_score(score, space_.shape.distance);
+    };
+    for (size_t first = 0; first < items.size(); first += kAtOnce) {
         GRAPE_TRY(space_.shard.stop().check());
-        const auto part = candidates.subspan(first, std::min(kAtOnce, candidates.size() - first));
-        for (const index::graph::GraphCandidate& each : part) space_.shard.prefetch(each.row);
+        const auto part = items.subspan(first, std::min(kAtOnce, items.size() - first));
+        for (const Item& each : part) space_.shard.prefetch(std::invoke(row_of, each));
         for (size_t i = 0; i < part.size(); ++i) {
-            vectors[i] = space_.shard.peek(space_.vector, part[i].row);
+            vectors[i] = space_.shard.peek(space_.vector, std::invoke(row_of, part[i]));
             if (vectors[i] != nullptr) prefetch(vectors[i], bytes);
         }
         for (size_t i = 0; i < part.size(); ++i) {
-            float& key = keys[first + i];
             if (vectors[i] != nullptr) {
-                kernel(query_.vector.data(), vectors[i], 0, 1, space_.shape.dim, &key);
-            } else {
-                GRAPE_ASSIGN(const index::VectorBlock block, vector_of(part[i].row));
-                if (block.vectors == nullptr)
-                    return base::Status::make_corrupt(
-                        "the graph contains a row that has no vector");
-                kernel(query_.vector.data(), block.vectors, 0, 1, space_.shape.dim, &key);
+                GRAPE_TRY(take(first + i, key_of(vectors[i])));
+                continue;
             }
-            key = index::key_of_score(key, space_.shape.distance);
+            GRAPE_ASSIGN(const index::VectorBlock block,
+                         space_.shard.vector(space_.vector, std::invoke(row_of, part[i])));
+            GRAPE_TRY(take(first + i, key_of(block.vectors)));
         }
     }
     return {};
+}
+
+base::Status Search::exact_keys(std::span<const index::graph::GraphCandidate> candidates,
+                                std::span<float> keys) const {
+    const auto keep = [keys](size_t i, std::optional<float> key) {
+        if (!key) return base::Status::make_corrupt("the graph contains a row that has no vector");
+        keys[i] = *key;
+        return base::Status();
+    };
+    return score_rows(candidates, &index::graph::GraphCandidate::row, keep);
+}
+
+base::Status Search::search_rows(std::span<const uint32_t> rows) {
+    const index::FlatQuery query = flat();
+    return score_rows(rows, std::identity(), [&](size_t i, std::optional<float> key) {
+        return key && *key <= top_.bound() ? index::offer(query, {*key, rows[i]}) : base::Status();
+    });
 }
 
 // The `ef` for ten results that reaches the wanted recall. 0 if only a scan does.
@@ -341,9 +359,7 @@ base::Result<bool> Search::try_tenants(const index::tenant::TenantSearch& search
         top_ = make_heap();
         return false;
     }
-    GRAPE_TRY(index::search_rows(
-        search.other_rows(), [this](uint32_t row) { return vector_of(row); }, space_.shape,
-        flat()));
+    GRAPE_TRY(search_rows(search.other_rows()));
     return true;
 }
 

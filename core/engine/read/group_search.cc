@@ -91,6 +91,7 @@ class GroupCollector {
 Status GroupCollector::add(Round& round) {
     const bool is_relative = has_relative_scores(request_.search);
     order_.lower_is_better = round.lower_is_better;
+    seen_.reserve(seen_.size() + round.hits.size());
     for (RoundHit& hit : round.hits) {
         if (is_complete()) break;
         if (!seen_.insert(hit.id).second) continue;
