@@ -82,8 +82,10 @@ uint64_t entries_in_files(const snapshot::FieldSegments& field) {
 bool has_scattered_field(const snapshot::ShardState& state) {
     constexpr uint64_t kEntriesMin = 4096;
     return std::ranges::any_of(state.fields, [](const snapshot::FieldSegments& field) {
-        const uint64_t all = entries_in_files(field);
-        return all >= kEntriesMin && field.files.front()->entry_count() < all - all / 8;
+        uint64_t all = entries_in_files(field);
+        for (const snapshot::FieldMemoryPart& part : field.in_memory) all += part.length;
+        return all >= kEntriesMin && !field.files.empty() &&
+               field.files.front()->entry_count() < all - all / 8;
     });
 }
 
