@@ -258,7 +258,7 @@ const Text* as_secret(const Setting& setting) {
     return text != nullptr && text->is_secret ? text : nullptr;
 }
 
-// `api_key: !env KEY` would make `KEY` the key. An ordinary value has the tag `?` or `!`.
+// `api_key: !env KEY` makes `KEY` the key. An ordinary value has the tag `?` or `!`.
 bool is_tagged_secret(const YAML::Node& node, std::string_view key) {
     const Setting* setting = std::ranges::find(kSettings, key, &Setting::key);
     return setting != std::end(kSettings) && as_secret(*setting) != nullptr &&
@@ -272,10 +272,8 @@ Status read_node(const YAML::Node& node, const std::string& key, Loaded& out) {
         // `{api_key:text}` is a name without a value. The error must not show the text.
         return set(key.substr(0, key.find_first_of(":= ")), "", out.settings);
     }
-    if (is_tagged_secret(node, key)) {
-        return Status::make_invalid(
-            key, ": has a YAML tag, which is not evaluated; set the secret itself, in quotes");
-    }
+    if (node.IsScalar() && is_tagged_secret(node, key))
+        out.settings.tagged_secrets.push_back(node.Scalar());
     if (node.IsScalar() && !key.empty()) return set_or_ignore(key, node.Scalar(), out);
     if (std::ranges::find(kSettings, key, &Setting::key) != std::end(kSettings)) {
         return Status::make_invalid(key, ": must be a single value");
@@ -375,20 +373,24 @@ bool is_loopback(std::string_view host) {
            (host.starts_with("127.") && host.find_first_not_of("0123456789.") == host.npos);
 }
 
-bool is_given(const std::string& text) {
-    return !text.empty() && !has_placeholder(text);
+bool is_variable(std::string_view text, const Settings& given) {
+    return has_placeholder(text) || std::ranges::count(given.tagged_secrets, text) != 0;
+}
+
+bool is_given(const std::string& text, const Settings& given) {
+    return !text.empty() && !is_variable(text, given);
 }
 
 // Whether the server has a key for full access that is no variable.
 bool has_real_key(const Settings& given) {
-    return is_given(given.api_key) || is_given(given.alternative_key);
+    return is_given(given.api_key, given) || is_given(given.alternative_key, given);
 }
 
 // A key opens the server to other machines, unless anyone could guess it.
 std::string default_host(const Settings& given) {
-    const bool has_variable = has_placeholder(given.api_key) ||
-                              has_placeholder(given.alternative_key) ||
-                              has_placeholder(given.read_only_key);
+    const bool has_variable = is_variable(given.api_key, given) ||
+                              is_variable(given.alternative_key, given) ||
+                              is_variable(given.read_only_key, given);
     const bool is_safe = !has_variable || has_real_key(given) || given.verify_client_certificate;
     return given.has_key() && is_safe ? "0.0.0.0" : "127.0.0.1";
 }
@@ -419,7 +421,8 @@ Status check_secrets(const Settings* running, Loaded& out) {
         const bool is_passphrase =
             secret->member == &Settings::encryption_key && text.starts_with("passphrase:");
         if (is_passphrase) base::take_until(':', text);
-        if (!has_placeholder(text)) continue;
+        if (!has_placeholder(text) && !is_variable(out.settings.*secret->member, out.settings))
+            continue;
         std::string variable = "GRAPE__";
         for (const char each : setting.key)
             variable += each == '.' ? "__" : cat(static_cast<char>(std::toupper(each)));
@@ -464,8 +467,8 @@ void read_aws_keys(const std::vector<std::string>& environment, Settings& out) {
 void check_bucket(Loaded& out) {
     Settings& given = out.settings;
     if (given.snapshots_storage != "s3" ||
-        (is_given(given.s3_bucket) && is_given(given.s3_access_key) &&
-         is_given(given.s3_secret_key)))
+        (is_given(given.s3_bucket, given) && is_given(given.s3_access_key, given) &&
+         is_given(given.s3_secret_key, given)))
         return;
     given.snapshots_storage = "local";
     out.warnings.emplace_back(

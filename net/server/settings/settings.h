@@ -35,6 +35,7 @@ struct Settings {
 
     std::string encryption_key;
     std::string api_key, alternative_key, read_only_key;
+    std::vector<std::string> tagged_secrets;  // those that had a tag in YAML, such as `!env`
     bool accept_tokens = false;
     bool enable_tls = false, verify_client_certificate = false;
     std::string tls_certificate = "./tls/cert.pem", tls_key = "./tls/key.pem";
