@@ -213,7 +213,7 @@ Result<std::unique_ptr<NewDirectory>> NewDirectory::create(const base::Path& pat
     GRAPE_ASSIGN(const base::Path bound, path.bind());
     made->path_ = bound;
     made->contents_ = {bound / kUnfinishedName, bound / kFolders[0], bound / kFolders[1],
-                       bound / "KEYS", bound / "KEYS.tmp", bound / kReserveName};
+                       bound / "KEYS",          bound / "KEYS.tmp",  bound / kReserveName};
     // If another process fills the same directory, only one of them can create this file.
     GRAPE_TRY(base::File::open(made->contents_[0], base::File::Mode::create, faults).status());
     for (made->owned_ = 1; made->owned_ <= kFolders.size(); ++made->owned_) {

@@ -58,7 +58,8 @@ TEST(RowHints, give_each_snapshot_its_own_row) {
     for (uint32_t commit = 1; commit < 30; ++commit) {
         Points next = snapshots.back();
         for (int i = 0; i < 500; ++i)
-            next.put(random() % 4000, static_cast<uint32_t>(random() % (200 * commit)), commit);
+            next.put(random() % 4000, static_cast<uint32_t>(random() % (uint64_t{200} * commit)),
+                     commit);
         snapshots.push_back(std::move(next));
         for (int i = 0; i < 2000; ++i)
             known += snapshots[random() % snapshots.size()].look_up(hints, random() % 4000) ? 1 : 0;
