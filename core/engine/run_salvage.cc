@@ -38,7 +38,10 @@ Result<std::string> salvage_database(const std::string& from, const std::string&
     options.key = key;
     options.background = false;
     options.durability = request::Durability::none;
-    const std::string parent = to + "/..";
+    // After the copy has its name, a lack of memory must not look like a failure.
+    const base::Path parent = to + "/..";
+    Status unsure =
+        Status::make_unknown_outcome(to, ": the copy is complete, but may not survive a crash");
     GRAPE_TRY(base::make_new_directory(options.path, nullptr));
     Result<std::string> report = base::catch_nomem([&]() -> Result<std::string> {
         GRAPE_TRY(DatabaseImpl::fill_from(*source, options));
@@ -51,8 +54,9 @@ Result<std::string> salvage_database(const std::string& from, const std::string&
     if (report.status().code() == base::Code::unknown_outcome) {
         return Status::make_io(report.status().message());
     }
-    if (!report.ok() || base::sync_directory(parent, nullptr).ok()) return report;
-    return Status::make_unknown_outcome(to, ": the copy is complete, but may not survive a crash");
+    const auto sync = [&parent] { return base::sync_directory(parent, nullptr); };
+    if (!report.ok() || base::catch_nomem(sync).ok()) return report;
+    return unsure;
 }
 
 }  // namespace grape::engine
