@@ -20,8 +20,8 @@ class DiskReserve {
     // would take space that deletions need, or that the next opening needs.
     base::Status allow_new_data(const LevelDbInstance& store, uint64_t bytes);
     base::Status allow_upkeep(const LevelDbInstance& store, uint64_t bytes, bool frees_files);
-    // Call this before those. While a commit is written in several batches, the reserve also holds
-    // the space for removing their keys again.
+    // Call this for each batch, before allow_new_data() or allow_upkeep(). While a commit is
+    // written in several batches, the reserve also holds the space for removing their keys again.
     void note_batch(const WriteBatch& batch);
     // Gives the space to the file system, until there is room for new data again.
     void release();

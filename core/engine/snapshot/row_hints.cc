@@ -23,7 +23,7 @@ class RowHints::Table {
         }
         return std::nullopt;
     }
-    // A full bucket gives up some hint, so those of deleted points go in the end.
+    // In a full bucket, the new hint replaces an arbitrary one.
     void add(const RowTable& rows, uint32_t row) {
         GRAPE_DCHECK(row < kRowsMax && rows.alive(row));
         const uint64_t hash = rows.id(row).hash();

@@ -26,7 +26,7 @@ class FieldColumn {
     const FieldIndex* field_;  // null if no index can serve
     index::field::FieldValues values_;
     uint32_t last_row_ = 0;
-    size_t steps_ = 0;            // how many rows in a row were just after the one before
+    size_t steps_ = 0;            // consecutive reads whose row was just after the last one
     std::vector<EntryRun> runs_;  // by source; empty until the reads look like a scan
     size_t last_run_ = SIZE_MAX;  // the one that has filled `values_`
 };

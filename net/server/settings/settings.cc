@@ -398,8 +398,8 @@ std::string default_host(const Settings& given) {
 // What becomes of a secret that looks like a variable.
 enum class Verdict : uint8_t { use, ignore, refuse };
 
-// Anyone could guess such a secret. It admits other machines only if the server has nothing else to
-// check them by, and only a reload is refused.
+// Anyone could guess a secret that looks like a variable. The server ignores such an API key if
+// other machines can connect and a real key exists. A start never fails for it; a reload can.
 Verdict verdict_on(std::string Settings::*secret, const Settings& given, const Settings* running) {
     if (secret == &Settings::encryption_key || secret == &Settings::embedder_key ||
         secret == &Settings::cluster_token)

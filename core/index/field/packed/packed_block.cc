@@ -96,7 +96,7 @@ Quad add_gaps(Quad gaps, Quad& before) {
     return rows;
 }
 
-// Rankings spend most of their time on whole blocks of small gaps. Constant shifts halve it.
+// Rankings unpack many whole blocks of small gaps, so each width gets code with constant shifts.
 template <unsigned kBits>
 void unpack_gaps(const uint8_t* data, uint32_t base, uint32_t* out) {
     Quad before = Quad{} + base;
