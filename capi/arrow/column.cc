@@ -145,22 +145,30 @@ Result<Column> Column::open(const ArrowSchema* schema, const ArrowArray* array, 
     }
     if (!out.has_its_parts())
         return Status::make_invalid("batch: the column '", out.name(), "' does not match its type");
-    out.are_decimals_texts_ = out.has_huge_integer();
+    // A fraction may be rounded, but a whole number may be an id.
+    out.has_whole_decimals_ = (out.kind_ == Kind::decimal && out.parameter_ <= 0) ||
+                              std::ranges::any_of(out.children_, &Column::has_whole_decimals_);
     return out;
 }
 
-// A fraction may be rounded, but a whole number may be an id.
-bool Column::has_huge_integer() const {
-    for (int64_t row = 0; kind_ == Kind::decimal && parameter_ <= 0 && row < array_->length;
-         ++row) {
-        const std::string digits = is_null(row) ? "0" : decimal(row);
+// It takes the way of write_value(), because the children of a slice also have other values.
+void Column::look_for_huge_integers(int64_t row) {
+    if (!has_whole_decimals_ || are_decimals_texts_ || kind_ == Kind::other || is_null(row)) return;
+    if (schema_->dictionary != nullptr) return children_[0].look_for_huge_integers(integer(row));
+    if (kind_ == Kind::runs) return children_[1].look_for_huge_integers(run_of(row));
+    if (kind_ == Kind::record) {
+        for (Column& each : children_) each.look_for_huge_integers(array_->offset + row);
+    } else if (kind_ >= Kind::list) {
+        for (auto [next, end] = range(row); next < end; ++next)
+            children_[0].look_for_huge_integers(next);
+    } else {
+        const std::string digits = decimal(row);
         const auto fits = [&digits](auto number) {
             return std::from_chars(digits.data(), digits.data() + digits.size(), number).ec ==
                    std::errc();
         };
-        if (!fits(int64_t{}) && !fits(uint64_t{})) return true;
+        are_decimals_texts_ = !fits(int64_t{}) && !fits(uint64_t{});
     }
-    return false;
 }
 
 std::string Column::decimal(int64_t row) const {
@@ -185,12 +193,14 @@ Result<std::vector<Column>> Column::of_batch(const ArrowSchema* schema, const Ar
     GRAPE_ASSIGN(Column whole, open(schema, batch, 0));
     if (whole.kind_ != Kind::record)
         return Status::make_invalid("batch: expected a table, got a single column");
-    for (const Column& each : whole.children_) {
+    for (Column& each : whole.children_) {
         const auto same = std::ranges::count(whole.children_, each.name(), &Column::name);
         if (same != 1)
             return Status::make_invalid("batch: two columns are named '", each.name(), "'");
         if (each.array_->length < batch->offset + batch->length)
             return Status::make_invalid("batch: the column '", each.name(), "' is too short");
+        for (int64_t row = 0; each.has_whole_decimals_ && row < each.array_->length; ++row)
+            each.look_for_huge_integers(row);
     }
     return std::move(whole.children_);
 }

@@ -69,7 +69,7 @@ class Column {
     }
     int64_t integer(int64_t row) const;
     std::string decimal(int64_t row) const;
-    bool has_huge_integer() const;
+    void look_for_huge_integers(int64_t row);
     int64_t run_of(int64_t row) const;
     std::string_view text(int64_t row) const;
     base::Status write_value(int64_t row, base::JsonWriter& out) const;
@@ -83,6 +83,7 @@ class Column {
     int64_t width_ = 0;      // the bytes of a value or an offset
     int64_t parameter_ = 0;  // the size of a list, the scale of a decimal, or units per second
     bool has_zone_ = false, is_json_ = false;
+    bool has_whole_decimals_ = false;  // or a child has
     bool are_decimals_texts_ = false;
     std::vector<Column> children_;  // or the values of a dictionary
 };

@@ -391,3 +391,56 @@ def test_a_huge_decimal_in_any_batch_makes_its_column_text():
     assert frame["huge"][1] == 1
     points.upsert(table[:1].append_column("round", pa.array([decimal.Decimal("1E30")], pa.decimal128(38, -2))))
     assert points.get(0).payload["round"] == str(10**30)
+
+
+def nestings(column):
+    """Yields the column in each nested type of Arrow, with a function that does the same to a value."""
+    ends, count = pa.array(range(len(column) + 1), pa.int32()), len(column)
+    record = pa.StructArray.from_arrays([column, pa.array([7] * count, column.type)], ["a", 'b "c"'])
+    yield record, lambda each: {"a": each, 'b "c"': 7}
+    yield pa.ListArray.from_arrays(ends, column), lambda each: [each]
+    yield pa.FixedSizeListArray.from_arrays(column, 1), lambda each: [each]
+    lists = pa.ListArray.from_arrays(ends, pa.ListArray.from_arrays(ends, record))
+    yield lists, lambda each: [[{"a": each, 'b "c"': 7}]]
+    yield pa.MapArray.from_arrays(ends, ["k"] * count, column), lambda each: {"k": each}
+    yield pa.ListViewArray.from_arrays(range(count)[::-1], [1] * count, column[::-1]), lambda each: [each]
+    yield column.dictionary_encode(), lambda each: each
+    yield pa.RunEndEncodedArray.from_arrays(ends[1:], column), lambda each: each
+
+
+def test_a_huge_decimal_decides_for_nested_columns_and_queries():
+    numbers = [1, None, 3, -2**63 - 1]
+    for place, (column, nested) in enumerate(nestings(pa.array(numbers, pa.decimal128(38, 0)))):
+        table = pa.table({"id": range(4), "x": column})
+        for part, expected in [(table, [each and str(each) for each in numbers]), (table[:3], numbers[:3])]:
+            sources = [pa.Table.from_batches(part.to_batches(2))]
+            if place < 5:
+                pyarrow.parquet.write_table(part, "t.parquet", row_group_size=2)
+                sources += [pyarrow.parquet.ParquetFile("t.parquet"), duckdb.read_parquet("t.parquet")]
+            if place < 4:
+                sources += [pl.scan_parquet("t.parquet"), pl.read_parquet("t.parquet"),
+                            part.to_pandas(types_mapper=pd.ArrowDtype)]
+            for source in sources:
+                points = fresh()
+                points.upsert(source, None)
+                assert [each.payload["x"] for each in points.scroll()] == list(map(nested, expected)), (place, source)
+
+
+def test_queries_keep_one_type_over_many_batches():
+    """Batches of queries are large, so this cuts off the huge number after the types are chosen."""
+    from grapedb._tables import parts, rows_of, with_one_type
+
+    sums = duckdb.sql("SELECT i AS id, [i::HUGEINT << 64] AS x, i::UHUGEINT AS y FROM range(2) t(i)")
+    frames = [pl.LazyFrame({"id": [i], "x": [[i << 64]], "y": [i]}, {"id": int, "x": pl.List(pl.Int128), "y": int})
+              for i in range(2)]
+    first = with_one_type(sums, "id").limit(1)
+    assert rows_of(first) == [{"id": 0, "x": ["0"], "y": 0}]
+    assert rows_of(next(parts(with_one_type(pl.concat(frames), "id").head(1)))) == rows_of(first)
+
+
+def test_a_query_of_a_stream_is_read_once():
+    table, points = pa.table({"id": [1, 2], "x": pa.array([1, 2], pa.decimal128(38, 0))}), fresh()
+    assert points.upsert(duckdb.from_arrow(table.to_reader()), None).points == 2
+    frames = iter([pl.from_arrow(table)])
+    query = pl.io.plugins.register_io_source(lambda *_: frames, schema=pl.from_arrow(table).schema)
+    assert points.upsert(query, None).points == 2

@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
+from . import _decimals as decimals
 from . import _native, _parquet
 from . import _requests as requests
 from . import _tables as tables
@@ -51,7 +52,7 @@ def _vector_field(given: str, names: list[str], dense: list[str]) -> str:
 def _arrow_table(kind: str, schema: Any, rows: int, batches: Iterator[Any], given: str,
                  scan: Callable[[list[str]], Iterable[Any]]) -> _Table:
     """`scan` reads all batches once more, with at least the named columns."""
-    huge = tables.huge_columns(schema, scan)
+    huge = decimals.huge_columns(schema, scan)
     batches = tables.with_labels(batches, schema, rows)
     schema = next(tables.with_labels([schema.empty_table()], schema, rows)).schema
     names = [each for each in schema.names if not each.startswith("__index_level_")]
@@ -59,12 +60,12 @@ def _arrow_table(kind: str, schema: Any, rows: int, batches: Iterator[Any], give
 
     def parts() -> Iterator[tuple[list[bytes], Any]]:
         for name in sorted(huge):
-            _warn(f"the column {name!r} has a number of more than 64 bits, so the whole column becomes text")
+            _warn(f"the column {name!r} has a number of more than 64 bits, so its whole numbers become text")
         for batch in (each.slice(first, _ROWS) for each in batches for first in range(0, len(each), _ROWS)):
             vectors = tables.plain_column(batch[field]) if field in names else None
             vectors = vectors if isinstance(vectors, np.ndarray) and vectors.ndim == 2 else None
             rest = batch.select([each for each in names if each != field or vectors is None])
-            rest = tables.with_texts(rest, huge)
+            rest = decimals.with_texts(rest, huge)
             yield b"".join(map(bytes, _native.arrow_lines(rest.__arrow_c_stream__()))).splitlines(), vectors
 
     columns = ", ".join(f"{each} ({schema.field(each).type})" for each in names)

@@ -18,7 +18,8 @@ import numpy as np
 import numpy.typing as npt
 
 from ._arguments import as_list
-from ._tables import decimal_number, is_short, is_table, package_of, plain_column
+from ._decimals import decimal_number, is_short
+from ._tables import is_table, package_of, plain_column
 from ._types import Distance, PayloadSelection, PointId, PointIds, VectorParams, Vectors, VectorSelection
 from .errors import InvalidError
 from .filters import WITH_SEVERAL_FORMS, Field, Filter, FilterLike, filter_json, with_all_forms

@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import decimal
 import json
-import math
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from types import SimpleNamespace
 from typing import Any
 
 import numpy as np
 
+from . import _decimals as decimals
 from . import _native
 from ._arguments import as_list
 from ._frames import need
@@ -18,7 +17,6 @@ from .errors import InvalidError
 
 #: How many rows of a table are read and written at once.
 ROWS = 8192
-_DIGITS_OF_64_BITS = 18
 _NO_TABLE = "vectors: are required, unless the first argument is a table"
 
 
@@ -61,51 +59,24 @@ def parts(table: Any, no_table: str = _NO_TABLE) -> Iterator[Any]:
         raise InvalidError(f"{no_table}; got {type(table).__name__}")
 
 
-def huge_columns(schema: Any, scan: Callable[[list[str]], Iterable[Any]]) -> set[str]:
-    """Returns Arrow's columns of whole decimals in which any number has more than 64 bits."""
-    names = [each.name for each in schema if schema.names.count(each.name) == 1
-             and getattr(each.type, "scale", 1) <= 0 and each.type.precision - each.type.scale > _DIGITS_OF_64_BITS]
-    return {name for batch in (scan(names) if names else ()) for name in names
-            if _is_huge(*need("pyarrow.compute").min_max(batch[name]).as_py().values())}
-
-
-def _is_huge(*numbers: Any) -> bool:
-    return any(each is not None and not -2**63 <= each < 2**64 for each in numbers)
-
-
-def with_texts(batch: Any, names: Iterable[str]) -> Any:
-    for name in names:
-        whole = batch[name].cast(need("pyarrow").decimal256(76, 0))  # A negative scale would give an exponent.
-        batch = batch.set_column(batch.schema.get_field_index(name), name, whole.cast("string"))
-    return batch
-
-
 def with_one_type(table: Any, id_column: str) -> Any:
-    """A number of more than 64 bits makes its column text, but only in its own batch. If the table can be read
-    twice, this does it for all batches."""
+    """Returns the table with one type for the whole decimals of all batches, if it can be read twice."""
     package = package_of(table)
-    if package == "pandas" and hasattr(table, "columns") and len(table) > ROWS:
-        for position, (name, kind) in enumerate(table.dtypes.items()):
-            values = table.iloc[:, position].tolist() if kind.kind == "O" and name != id_column else []
-            if decimal.Decimal in map(type, values) and _are_texts(list(filter(_is_finite, values))):
-                table = table.copy(deep=False)
-                table.isetitem(position, np.array([f"{each:f}" if _is_finite(each) else each for each in values], "O"))
-    elif package == "polars" and hasattr(table, "n_chunks") and hasattr(table, "columns"):
-        for each in table.get_columns():
-            is_wide = getattr(each.dtype, "scale", 1) == 0 or str(each.dtype).endswith("Int128")
-            if is_wide and each.name != id_column and _is_huge(each.min(), each.max()):
-                table = table.with_columns(each.cast(str))
-    elif package == "pyarrow" and hasattr(table, "append_column"):
-        table = with_texts(table, huge_columns(table.schema, lambda _: [table]) - {id_column})
-    elif package == "pyarrow" and hasattr(table, "iter_batches"):
-        huge = huge_columns(table.schema_arrow, lambda names: table.iter_batches(columns=names)) - {id_column}
-        if huge:
-            return (with_texts(each, huge).replace_schema_metadata() for each in parts(table))
+    if package == "pandas" and hasattr(table, "columns"):
+        return decimals.for_pandas(table, id_column, len(table) > ROWS)
+    if package == "polars" and hasattr(table, "collect_schema"):
+        return decimals.for_polars(table, id_column)
+    if package.lstrip("_") == "duckdb" and hasattr(table, "aggregate"):
+        return decimals.for_duckdb(table, id_column)
+    if package == "pyarrow" and hasattr(table, "append_column"):
+        return decimals.with_texts(table, decimals.huge_columns(table.schema, lambda _: [table], id_column))
+    if package == "pyarrow" and hasattr(table, "iter_batches"):
+        huge = decimals.huge_columns(table.schema_arrow, lambda names: table.iter_batches(columns=names), id_column)
     elif package == "pyarrow" and hasattr(table, "get_fragments") and hasattr(table, "files"):  # a dataset
-        huge = huge_columns(table.schema, lambda names: table.to_batches(columns=names)) - {id_column}
-        if huge:
-            return (with_texts(each, huge) for each in parts(table))
-    return table
+        huge = decimals.huge_columns(table.schema, lambda names: table.to_batches(columns=names), id_column)
+    else:
+        return table
+    return (decimals.with_texts(each, huge).replace_schema_metadata() for each in parts(table)) if huge else table
 
 
 def parquet_batches(file: Any) -> Iterator[Any]:
@@ -215,45 +186,12 @@ def rows_of(table: Any) -> list[Any]:
         rows = list(table.to_dict("records")) if len(table.columns) else [{}] * len(table)
         for name, kind in table.dtypes.items():
             if kind.kind == "O":
-                _convert_decimals(rows, name)
+                decimals.convert_in_rows(rows, name)
         return rows
     if is_table(table):
         return [json.loads(line) for part in parts(table) for lines in _native.arrow_lines(part.__arrow_c_stream__())
                 for line in bytes(lines).splitlines()]
     return as_list(plain_column(table), "payloads")
-
-
-def is_short(value: decimal.Decimal) -> bool:
-    """Whether a float keeps all digits."""
-    return decimal.Decimal(str(float(value))) == value
-
-
-def is_whole(value: decimal.Decimal) -> bool:
-    """Whether a finite decimal has no digits after the point, not even zeros."""
-    return int(value.as_tuple().exponent) >= 0
-
-
-def decimal_number(value: decimal.Decimal) -> int | float:
-    """Returns the number that a table stores for a finite decimal."""
-    is_integer = -2**63 <= value < 2**64 and value == int(value)
-    return int(value) if is_integer and (is_whole(value) or abs(int(value)) > 2**53) else float(value)
-
-
-def _is_finite(value: object) -> bool:
-    return isinstance(value, decimal.Decimal) and value.is_finite()
-
-
-def _are_texts(values: list[decimal.Decimal]) -> bool:
-    numbers = list(map(decimal_number, values))
-    return any(map(math.isinf, numbers)) or (float in map(type, numbers) and all(map(is_whole, values)))
-
-
-def _convert_decimals(rows: list[dict[Any, Any]], name: object) -> None:
-    """Makes all decimals of a column numbers, or all texts, as for Arrow. A whole number may be an id."""
-    rows = [row for row in rows if _is_finite(row[name])]
-    are_texts = _are_texts([row[name] for row in rows])
-    for row in rows:
-        row[name] = f"{row[name]:f}" if are_texts else decimal_number(row[name])
 
 
 def plain_column(values: Any) -> Any:

@@ -30,7 +30,7 @@ from typing import Any, NoReturn, TypeAlias, TypedDict
 import numpy as np
 
 from ._arguments import as_list
-from ._tables import decimal_number, is_short, is_whole
+from ._decimals import decimal_number, is_short, is_whole
 from ._types import PointId
 from .errors import InvalidError
 
