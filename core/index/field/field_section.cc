@@ -125,7 +125,8 @@ Result<FieldSection::HeldKey> FieldSection::key(uint32_t ordinal) const {
         GRAPE_ASSIGN(span, read_span(key_table_, ordinal, uint64_t{ordinal} + 1));
     }
     HeldKey held;
-    GRAPE_ASSIGN(held.view, read_keys(span));
+    held.size = static_cast<size_t>(span.size());
+    if (held.size != 0) GRAPE_TRY(hold(keys_at_ + span.begin, held.size, held.bytes));
     return held;
 }
 
@@ -205,6 +206,23 @@ Status FieldSection::read_heads(NumberPart part, uint64_t first, uint64_t count,
                 count * packed::kBlockHeadBytes, out);
 }
 
+Status FieldSection::hold_blocks(NumberPart part, PartSpan numbers, HeldBlocks& out) const {
+    const NumberPlace& place = place_of(part);
+    const uint64_t last = (numbers.end - 1) / packed::kBlockNumbers;
+    out.first = numbers.begin / packed::kBlockNumbers;
+    GRAPE_TRY(read_heads(part, out.first, last + 1 - out.first, out.heads));
+    const packed::BlockHead head = out.head(last);
+    out.place = {
+        uint64_t{out.head(out.first).offset_units} * packed::kBlockUnitBytes,
+        uint64_t{head.offset_units} * packed::kBlockUnitBytes +
+            head.size_bytes(static_cast<size_t>(numbers.end - last * packed::kBlockNumbers))};
+    if (out.place.begin > out.place.end || place.at + out.place.end > place.heads_at)
+        return damaged("a block is outside its part");
+    out.bytes =
+        blob_->peek(place.at + out.place.begin, out.place.size() + packed::kBlockSlackBytes);
+    return {};
+}
+
 template <typename Visit>
 Status FieldSection::read_blocks(NumberPart part, uint64_t first, uint64_t end,
                                  const Visit& visit) const {
@@ -227,11 +245,6 @@ Status FieldSection::read_blocks(NumberPart part, uint64_t first, uint64_t end,
     if (place.at + offset + size > place.heads_at) return damaged("a block is outside its part");
     GRAPE_TRY(
         hold(place.at + offset, size + packed::kBlockSlackBytes, bytes));  // the trailer is longer
-    // A ranking takes turns with the lists of many terms, which the CPU cannot follow by itself.
-    constexpr uint64_t kAheadBytes = 256;
-    const uint64_t next = place.at + offset + size;
-    if (size <= kAheadBytes && next + kAheadBytes <= place.heads_at && bytes.view.bytes().empty())
-        blob_->announce(next, kAheadBytes);
     for (uint64_t block = first; block < end; ++block) {
         const packed::BlockHead head = head_of(block);
         visit(head, bytes.data, count_of(block));

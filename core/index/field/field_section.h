@@ -39,15 +39,34 @@ struct PartSpan {
 
 class FieldSection {
   public:
-    // A key that was read from the section. Valid while both the section and this object exist.
-    struct HeldKey {
-        storage::BlobView view;
-        std::string_view key() const { return base::as_text(view.bytes()); }
-    };
-
+    // These are valid while both the section and they themselves exist.
     struct HeldBytes {
         const uint8_t* data = nullptr;
         storage::BlobView view;  // empty if the bytes are in memory anyway
+    };
+    struct HeldKey {
+        HeldBytes bytes;
+        size_t size = 0;
+        std::string_view key() const { return base::as_text(base::Bytes(bytes.data, size)); }
+    };
+    // Consecutive blocks of a packed part: their heads, and their bytes if these need no read.
+    struct HeldBlocks {
+        HeldBytes heads;
+        const uint8_t* bytes = nullptr;
+        uint64_t first = 0;  // the number of the first block
+        PartSpan place;      // of `bytes` in the part
+
+        packed::BlockHead head(uint64_t block) const {
+            if (heads.data == nullptr) return {};
+            return packed::BlockHead::load(heads.data + (block - first) * packed::kBlockHeadBytes);
+        }
+        // Returns null unless the first `count` numbers of the block can be unpacked from `bytes`.
+        const uint8_t* bytes_of(const packed::BlockHead& head, size_t count) const {
+            const uint64_t at = uint64_t{head.offset_units} * packed::kBlockUnitBytes;
+            const bool is_held = bytes != nullptr && head.is_sound() && at >= place.begin &&
+                                 at + head.size_bytes(count) <= place.end;
+            return is_held ? bytes + (at - place.begin) : nullptr;
+        }
     };
 
     // Returns Code::corrupt if the section is damaged, is of another kind or does not have the
@@ -85,8 +104,8 @@ class FieldSection {
     base::Status read_facts(uint64_t first, std::span<uint32_t> out) const;
     base::Status read_forward(uint64_t first, std::span<uint32_t> out) const;
     base::Result<storage::BlobView> read_keys(PartSpan span) const;
-    // Reads entries from the directory of a packed part.
-    base::Status read_heads(NumberPart part, uint64_t first, uint64_t count, HeldBytes& out) const;
+    // Holds the blocks of a packed part that have these numbers, of which there is at least one.
+    base::Status hold_blocks(NumberPart part, PartSpan numbers, HeldBlocks& out) const;
     // Checks that each block, with its maxima, is what packing its numbers gives.
     base::Status verify_blocks(NumberPart part) const;
     // Read the offsets of `count` items, starting with item `first`, and the end of the last item:
@@ -118,6 +137,8 @@ class FieldSection {
     }
     // A faster read() for a range that is valid and not empty.
     base::Status hold(uint64_t offset, uint64_t size, HeldBytes& out) const;
+    // Reads entries from the directory of a packed part.
+    base::Status read_heads(NumberPart part, uint64_t first, uint64_t count, HeldBytes& out) const;
     // Calls visit(head, bytes, count) for the blocks [first, end), after two reads for all.
     template <typename Visit>
     base::Status read_blocks(NumberPart part, uint64_t first, uint64_t end,

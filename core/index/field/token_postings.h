@@ -1,7 +1,7 @@
 // TokenPostings: reads the postings of one token in a text index, in ascending order of rows. It
 // can skip rows without reading their postings.
 //
-// Invariants: rows that descend are reported as damage, so callers may rely on the order.
+// Invariants: rows that do not ascend are reported as damage, so callers may rely on the order.
 //
 // Not thread-safe: belongs to one search. The section must outlive it.
 #pragma once
@@ -15,7 +15,7 @@ namespace grape::index::field {
 class TokenPostings {
   public:
     TokenPostings(const FieldSection& section, PartSpan span)
-        : section_(&section), span_(span), first_block_(span.begin / kBlockMax) {}
+        : section_(&section), span_(span), bound_block_(span.begin / kBlockMax) {}
 
     static constexpr size_t kBlockMax = packed::kBlockNumbers;
     // Returns the next rows before `end`, up to kBlockMax. Call again until the result is empty.
@@ -37,21 +37,20 @@ class TokenPostings {
     bool has_buffer() const { return at_ < size_; }
     base::Status load();
     size_t first_from(uint64_t row) const;
-    base::Status open_heads();
-    packed::BlockHead head_in(const FieldSection::HeldBytes& heads, uint64_t block) const {
-        if (heads.data == nullptr) return {};
-        return packed::BlockHead::load(heads.data +
-                                       (block - first_block_) * packed::kBlockHeadBytes);
-    }
+    base::Status hold_blocks();
     // Returns the last block from `block` on that can contain the row.
     base::Result<uint64_t> block_of(uint64_t row, uint64_t block);
 
     const FieldSection* section_;
-    PartSpan span_;                                      // postings that are not in the buffer yet
-    uint64_t first_block_, bound_block_ = first_block_;  // the latter is where maxima() continues
-    FieldSection::HeldBytes row_heads_, weight_heads_;
+    PartSpan span_;         // postings that are not in the buffer yet
+    uint64_t bound_block_;  // where maxima() continues
+    FieldSection::HeldBlocks row_blocks_, weight_blocks_;
+    // The buffer is one block. Its postings from `at_` to `size_` belong to the token, and are
+    // next.
     uint32_t rows_[kBlockMax] = {}, weights_[kBlockMax] = {};
     size_t at_ = 0, size_ = 0;
+    packed::BlockHead weight_head_;
+    const uint8_t* weight_bytes_ = nullptr;  // null if they must be read
     bool has_weights_ = false;
     int64_t last_ = -1;  // the last row in the buffer
 };

@@ -59,7 +59,7 @@ void read_postings(const FieldSegment& segment) {
             expect_answer(block.status());
             if (!block.ok()) break;
             expect_answer(all.weights_of(*block).status());
-            EXPECT_TRUE(std::is_sorted(block->begin(), block->end()));
+            EXPECT_TRUE(std::ranges::adjacent_find(*block, std::greater_equal()) == block->end());
         }
         for (const uint32_t row : {0u, 2u, UINT32_MAX}) expect_answer(some.find(row).status());
     }
