@@ -106,8 +106,8 @@ class Finder {
     Result<RowSets> required(const Condition& of, ColumnChecks& deferred) const;
     Result<std::optional<RowBitset>> open_rows(const FieldIndex& field,
                                                const FieldQuestion& question) const;
-    Status add_source(const index::field::FieldSource& source,
-                      const index::field::FieldLookup& lookup, RowSets& out) const;
+    // Returns a sink that adds the rows of current entries to `out`.
+    index::field::EntrySink adding_to(RowSets& out) const;
     Status add_segment(const index::field::FieldSegment& segment,
                        const index::field::FieldLookup& lookup, RowSets& out,
                        ColumnChecks* deferred) const;
@@ -130,27 +130,24 @@ Status Finder::add_entries(const FieldIndex& field, const index::field::FieldLoo
         if (field.overlay_replaces_memory && source->as_memory() != nullptr) continue;
         const index::field::FieldSegment* segment = source->as_segment();
         GRAPE_TRY(segment != nullptr ? add_segment(*segment, lookup, out, deferred)
-                                     : add_source(*source, lookup, out));
+                                     : source->find(lookup, adding_to(out)));
     }
     return {};
 }
 
-Status Finder::add_source(const index::field::FieldSource& source,
-                          const index::field::FieldLookup& lookup, RowSets& out) const {
-    return source.find(lookup,
-                       [&](std::span<const uint32_t> rows, index::field::VersionInterval interval) {
-                           // An in-memory segment reports the rows of one version at a time.
-                           // Checking these rows one by one is cheaper than a bitset for each
-                           // version. A segment in a file covers many versions.
-                           if (interval.high - interval.low == 1) {
-                               for (const uint32_t row : rows) {
-                                   if (rows_.alive(row) && rows_.written_at(row) == interval.high)
-                                       out.add(row);
-                               }
-                               return;
-                           }
-                           out.add(rows, rows_.written_in(interval));
-                       });
+index::field::EntrySink Finder::adding_to(RowSets& out) const {
+    return [this, &out](std::span<const uint32_t> rows, index::field::VersionInterval interval) {
+        // An in-memory segment reports the rows of one version at a time.
+        // Checking these rows one by one is cheaper than a bitset for each
+        // version. A segment in a file covers many versions.
+        if (interval.high - interval.low == 1) {
+            for (const uint32_t row : rows) {
+                if (rows_.alive(row) && rows_.written_at(row) == interval.high) out.add(row);
+            }
+            return;
+        }
+        out.add(rows, rows_.written_in(interval));
+    };
 }
 
 // If only few rows match, looking them up again is as fast as reading a cached bitset.
@@ -161,9 +158,9 @@ Status Finder::add_segment(const index::field::FieldSegment& segment,
     const index::field::check::CachedAnswer answer(segment, lookup, rows_.answers());
     std::shared_ptr<const RowBitset> found = answer.find();
     if (found == nullptr) {
-        GRAPE_ASSIGN(const index::field::FieldEstimate estimate, segment.estimate(lookup));
-        if (estimate.expected * kRowsPerWord < rows_.high())
-            return add_source(segment, lookup, out);
+        const uint64_t words = (rows_.high() + kRowsPerWord - 1) / kRowsPerWord;
+        GRAPE_ASSIGN(const bool is_done, segment.find_if_few(lookup, words, adding_to(out)));
+        if (is_done) return {};
     }
     out.few.reset();
     const RowBitset& current = rows_.written_in(segment.interval());

@@ -92,23 +92,24 @@ Status GroupCollector::add(Round& round) {
     const bool is_relative = has_relative_scores(request_.search);
     order_.lower_is_better = round.lower_is_better;
     seen_.reserve(seen_.size() + round.hits.size());
+    std::vector<query::MatchScalar> values;
     for (RoundHit& hit : round.hits) {
         if (is_complete()) break;
         if (!seen_.insert(hit.id).second) continue;
         if (is_relative) hit.score = last_score_ = std::min(hit.score, last_score_);
-        GRAPE_ASSIGN(const std::vector<query::MatchScalar> values, groups_of_(hit));
+        GRAPE_TRY(groups_of_(hit, values));
         for (const query::MatchScalar& value : values) add_to_group(value, hit);
     }
     return {};
 }
 
 void GroupCollector::add_to_group(const query::MatchScalar& value, const RoundHit& hit) {
-    query::MatchScalar key = query::canonical(value);
-    auto place = places_.find(key);
+    auto place = places_.find(value);  // most values are canonical
     if (place == places_.end()) {
-        if (groups_.size() == request_.search.limit) return;
-        place = places_.emplace(std::move(key), groups_.size()).first;
-        groups_.push_back({value, {}});
+        query::MatchScalar key = query::canonical(value);
+        if (groups_.size() == request_.search.limit && !places_.contains(key)) return;
+        place = places_.try_emplace(std::move(key), groups_.size()).first;
+        if (place->second == groups_.size()) groups_.push_back({value, {}});
     }
     std::vector<RoundHit>& hits = groups_[place->second].hits;
     if (hits.size() == request_.group_size || (!hits.empty() && hits.back().id == hit.id)) return;

@@ -12,8 +12,9 @@ struct FoundGroup {
     std::vector<RoundHit> hits;  // best first, and at least one
 };
 
-// Returns the groups of a point that the latest round has found, each once.
-using GroupsOfHit = std::function<base::Result<std::vector<query::MatchScalar>>(const RoundHit&)>;
+// Replaces `out` by the groups of a point that the latest round has found, each once.
+using GroupsOfHit =
+    std::function<base::Status(const RoundHit&, std::vector<query::MatchScalar>& out)>;
 
 // Returns the groups in the order of their best points. `has_index`: the field has one, which makes
 // further rounds cheap.

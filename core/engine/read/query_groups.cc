@@ -61,29 +61,34 @@ Result<reply::GroupsReply> read_groups(const snapshot::Services& services, const
     return out;
 }
 
-// As group_values() of the row's payload.
-Result<std::vector<query::MatchScalar>> groups_of_row(const query::ShardSource& shard,
-                                                      query::column::FieldColumn& column,
-                                                      const payload::JsonPath& path, uint32_t row) {
+// As group_values() of the row's payload. Reuses the memory of `out`.
+Status groups_of_row(const query::ShardSource& shard, query::column::FieldColumn& column,
+                     const payload::JsonPath& path, uint32_t row,
+                     std::vector<query::MatchScalar>& out) {
     using index::field::FieldKind;
     GRAPE_ASSIGN(const index::field::FieldValues* keys, column.read(row));
     const bool is_text = column.is(FieldKind::keyword);
     if (keys != nullptr && column.is(FieldKind::uuid) && keys->size() == 1 &&
-        keys->facts.form == index::field::ValueForm::plain)
-        return std::vector<query::MatchScalar>{index::field::uuid_of_key((*keys)[0])};
+        keys->facts.form == index::field::ValueForm::plain) {
+        out = {index::field::uuid_of_key((*keys)[0])};
+        return {};
+    }
     if (keys == nullptr || !(is_text || column.is(FieldKind::integer))) {
         GRAPE_ASSIGN(const std::string payload, shard.payload(row));
-        return group_values(payload, path);
+        out = group_values(payload, path);
+        return {};
     }
-    std::vector<query::MatchScalar> out;
+    out.resize(is_text ? keys->size() : 0);
     for (size_t i = 0; i < keys->size(); ++i) {
         if (is_text) {
-            out.emplace_back(std::string((*keys)[i]));
+            auto* const text = std::get_if<std::string>(&out[i]);
+            (text != nullptr ? *text : out[i].emplace<std::string>()) = (*keys)[i];
         } else if (auto number = query::whole_scalar(index::field::number_of_key((*keys)[i]))) {
             out.push_back(*std::move(number));
         }
     }
-    return query::distinct_scalars(std::move(out));
+    out = query::distinct_scalars(std::move(out));
+    return {};
 }
 
 }  // namespace
@@ -120,8 +125,8 @@ Result<reply::GroupsReply> query_groups(const snapshot::Services& services, cons
         return round;
     };
     query::column::FieldColumn column(reader->shard(), request.group_by);
-    const auto groups_of = [&](const RoundHit& hit) {
-        return groups_of_row(reader->shard(), column, request.group_by, hit.row);
+    const auto groups_of = [&](const RoundHit& hit, std::vector<query::MatchScalar>& values) {
+        return groups_of_row(reader->shard(), column, request.group_by, hit.row, values);
     };
     GRAPE_ASSIGN(const std::vector<FoundGroup> groups,
                  find_groups(request, run, groups_of, column.exists()));

@@ -40,6 +40,10 @@ class FieldSegment final : public FieldSource {
 
     // Adds the matching rows to `out`. The result never changes, so it can be cached.
     base::Status find(const FieldLookup& lookup, RowBitset& out) const;
+    // Returns false if estimate() expects `limit` rows or more. Otherwise it does what find() does.
+    // It searches for listed keys only once.
+    base::Result<bool> find_if_few(const FieldLookup& lookup, uint64_t limit,
+                                   const EntrySink& sink) const;
     // A faster count_values() for some rows, which must all have an entry.
     base::Status count_values_of(const RowBitset& rows, const KeyCount& visit) const;
     // Only for text. `current` are the rows whose entry in this segment is current.

@@ -102,6 +102,11 @@ class Finder {
         }
     }
 
+    Status give_ordinals(const std::vector<uint32_t>& ordinals) {
+        for (const uint32_t ordinal : ordinals) GRAPE_TRY(give(OrdinalRange{ordinal, ordinal + 1}));
+        return {};
+    }
+
   private:
     Status give(PartSpan span) {
         return for_each_posting(section_, span, [&](std::span<const uint32_t> rows) {
@@ -112,10 +117,6 @@ class Finder {
     Status give(OrdinalRange range) {
         GRAPE_ASSIGN(const PartSpan span, section_.postings_of(range.first, range.last));
         return give(span);
-    }
-    Status give_ordinals(const std::vector<uint32_t>& ordinals) {
-        for (const uint32_t ordinal : ordinals) GRAPE_TRY(give(OrdinalRange{ordinal, ordinal + 1}));
-        return {};
     }
     Status give_all_rows();
     template <typename Lookup>
@@ -310,8 +311,6 @@ class Estimator {
         const uint64_t count = Finder::fact_count(header_, fact);
         return FieldEstimate{count, count, count};
     }
-
-  private:
     Result<FieldEstimate> estimate_any(std::vector<uint32_t> ordinals) {
         std::sort(ordinals.begin(), ordinals.end());
         ordinals.erase(std::unique(ordinals.begin(), ordinals.end()), ordinals.end());
@@ -326,6 +325,7 @@ class Estimator {
         return out;
     }
 
+  private:
     const FieldSection& section_;
     const FieldHeader& header_;
 };
@@ -366,6 +366,21 @@ Result<FieldEstimate> Estimator::operator()(const CountRange& range) {
 
 Status FieldSegment::find(const FieldLookup& lookup, const EntrySink& sink) const {
     return std::visit(Finder(section_, sink), lookup);
+}
+
+Result<bool> FieldSegment::find_if_few(const FieldLookup& lookup, uint64_t limit,
+                                       const EntrySink& sink) const {
+    const auto* const set = std::get_if<KeySet>(&lookup);
+    const bool is_list = set != nullptr && !set->except;
+    std::vector<uint32_t> ordinals;
+    if (is_list) {
+        GRAPE_ASSIGN(ordinals, ordinals_of(section_, set->keys));
+    }
+    GRAPE_ASSIGN(const FieldEstimate rows,
+                 is_list ? Estimator(section_).estimate_any(ordinals) : estimate(lookup));
+    if (rows.expected >= limit) return false;
+    GRAPE_TRY(is_list ? Finder(section_, sink).give_ordinals(ordinals) : find(lookup, sink));
+    return true;
 }
 
 Result<FieldEstimate> FieldSegment::estimate(const FieldLookup& lookup) const {

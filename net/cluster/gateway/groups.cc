@@ -46,10 +46,12 @@ Result<Groups> group_over_shards(const Sharded& shards, const request::QueryGrou
         GRAPE_ASSIGN(latest, search_once(shards, std::move(round)));
         return latest.as_round();
     };
-    const auto groups_of = [&](const engine::read::RoundHit& hit) {
+    const auto groups_of = [&](const engine::read::RoundHit& hit,
+                               std::vector<query::MatchScalar>& values) {
         const std::optional<std::string>& stored = latest.points[hit.row].point.payload;
-        return engine::read::group_values(stored ? *stored : payload::empty_payload(),
-                                          request.group_by);
+        values = engine::read::group_values(stored ? *stored : payload::empty_payload(),
+                                            request.group_by);
+        return Status();
     };
     GRAPE_ASSIGN(const auto found, engine::read::find_groups(request, run, groups_of));
     return fill_groups(shards, request.search, found);
