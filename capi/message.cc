@@ -28,7 +28,13 @@ Status decode_flatbuffers(std::string_view message, MessageLife life, Decoded& o
 }
 
 uint32_t without_flags(uint32_t encoding) {
-    return encoding & ~uint32_t{GRAPE_BINARY_PAYLOADS};
+    return encoding & ~uint32_t{GRAPE_BINARY_PAYLOADS | GRAPE_COLUMNS};
+}
+
+reply::PointsForm form_of(uint32_t encoding) {
+    using enum reply::PointsForm;
+    if ((encoding & GRAPE_COLUMNS) != 0) return columns;
+    return (encoding & GRAPE_BINARY_PAYLOADS) != 0 ? binary_payloads : json_payloads;
 }
 
 Status encode(const reply::Reply& reply, uint32_t encoding, grape_buffer* out) {
@@ -36,9 +42,8 @@ Status encode(const reply::Reply& reply, uint32_t encoding, grape_buffer* out) {
         give_buffer(out, reply::encode_reply_json(reply));
         return {};
     }
-    GRAPE_ASSIGN(std::string bytes,
-                 reply::encode_reply_flatbuffers(reply, base::limits::message_bytes_max,
-                                                 (encoding & GRAPE_BINARY_PAYLOADS) != 0));
+    GRAPE_ASSIGN(std::string bytes, reply::encode_reply_flatbuffers(
+                                        reply, base::limits::message_bytes_max, form_of(encoding)));
     give_buffer(out, std::move(bytes));
     return {};
 }
@@ -84,12 +89,14 @@ Status decode(const Message& message, MessageLife life, Decoded& out) {
     if (message.encoding == GRAPE_JSON || without_flags(message.encoding) == GRAPE_MIXED) {
         GRAPE_ASSIGN(out.request,
                      request::decode::decode_request_json(bytes, out.blobs, &out.memory));
-        return {};
+    } else if (without_flags(message.encoding) == GRAPE_FLATBUFFERS) {
+        GRAPE_TRY(decode_flatbuffers(bytes, life, out));
+    } else {
+        return Status::make_invalid("encoding: ", message.encoding,
+                                    " is not GRAPE_JSON, GRAPE_FLATBUFFERS or GRAPE_MIXED");
     }
-    if (without_flags(message.encoding) == GRAPE_FLATBUFFERS)
-        return decode_flatbuffers(bytes, life, out);
-    return Status::make_invalid("encoding: ", message.encoding,
-                                " is not GRAPE_JSON, GRAPE_FLATBUFFERS or GRAPE_MIXED");
+    out.request.wants_columns = form_of(message.encoding) == reply::PointsForm::columns;
+    return {};
 }
 
 bool writes(const request::Request& request) {

@@ -84,7 +84,7 @@ class DatabaseImpl {
                                                 index::StopToken stop);
     base::Result<reply::ReplyBody> transact(const request::Request& request, index::StopToken stop);
     base::Result<reply::ReplyBody> read_in(transaction::Transaction& transaction,
-                                           const request::RequestBody& body, index::StopToken stop);
+                                           const request::Request& request, index::StopToken stop);
     base::Result<reply::WriteReply> commit_transaction(const request::Request& request,
                                                        index::StopToken stop);
     base::Result<reply::WriteReply> commit_taken(transaction::Transaction& transaction,

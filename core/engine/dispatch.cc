@@ -189,6 +189,7 @@ Result<reply::ReplyBody> DatabaseImpl::read_current(const request::Request& requ
     const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
     read::ReadView view(*snapshot, stop, request.part.get());
     view.ignores_memory_limit = request.ignores_memory_limit;
+    view.wants_columns = request.wants_columns;
     // Replicas must agree on what their own reads find, and a write must find all its points.
     view.hides_expired = !request.ignores_memory_limit && request.room_bytes == 0;
     // The result of a part also depends on other shards.

@@ -47,16 +47,18 @@ Result<reply::ReplyBody> DatabaseImpl::transact(const request::Request& request,
         reply.pending = true;
         return reply::ReplyBody(reply);
     }
-    return read_in(*transaction, request.body, stop);
+    return read_in(*transaction, request, stop);
 }
 
 Result<reply::ReplyBody> DatabaseImpl::read_in(transaction::Transaction& transaction,
-                                               const request::RequestBody& body,
+                                               const request::Request& request,
                                                index::StopToken stop) {
+    const request::RequestBody& body = request.body;
     GRAPE_TRY(transaction.note_read(body));
     GRAPE_ASSIGN(const snapshot::Snapshot* snapshot, transaction.read_snapshot(stop));
     read::ReadView view(*snapshot, stop);
     view.hides_expired = true;
+    view.wants_columns = request.wants_columns;
     view.wall_ms = transaction.first_read_ms();
     GRAPE_ASSIGN(reply::ReplyBody reply, read(view, body));
     if (const auto* scroll = std::get_if<request::ScrollPoints>(&body)) {

@@ -67,11 +67,8 @@ PointId PointId::number(uint64_t value) {
 }
 
 PointId PointId::uuid(const UuidBytes& bytes) {
-    PointId id;
-    id.kind_ = IdKind::uuid;
-    id.high_ = base::load_be<uint64_t>(bytes.data());
-    id.low_ = base::load_be<uint64_t>(bytes.data() + 8);
-    return id;
+    return uuid_of_halves(base::load_be<uint64_t>(bytes.data()),
+                          base::load_be<uint64_t>(bytes.data() + 8));
 }
 
 base::Result<PointId> PointId::from_text(std::string_view text, std::string_view field) {
@@ -91,11 +88,9 @@ base::Result<PointId> PointId::from_text(std::string_view text, std::string_view
 }
 
 UuidBytes PointId::as_uuid() const {
-    std::string raw;
-    base::append_be(raw, high_);
-    base::append_be(raw, low_);
     UuidBytes out;
-    std::memcpy(out.data(), raw.data(), out.size());
+    for (size_t i = 0; i < out.size(); ++i)
+        out[i] = static_cast<uint8_t>((i < 8 ? high_ : low_) >> (56 - i % 8 * 8));
     return out;
 }
 

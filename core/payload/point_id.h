@@ -33,6 +33,13 @@ class PointId {
     PointId() = default;  // no id
     static PointId number(uint64_t value);
     static PointId uuid(const UuidBytes& bytes);
+    static PointId uuid_of_halves(uint64_t high, uint64_t low) {
+        PointId id;
+        id.kind_ = IdKind::uuid;
+        id.high_ = high;
+        id.low_ = low;
+        return id;
+    }
     // Returns an error that starts with `field` if the text is empty, longer than 255 bytes or not
     // UTF-8.
     static base::Result<PointId> from_text(std::string_view text, std::string_view field = "id");
@@ -40,6 +47,8 @@ class PointId {
     IdKind kind() const { return kind_; }
     uint64_t as_number() const { return high_; }
     UuidBytes as_uuid() const;
+    // Its first and last 8 bytes, as big-endian numbers.
+    std::array<uint64_t, 2> uuid_halves() const { return {high_, low_}; }
     std::string_view as_string() const { return text_ ? std::string_view(*text_) : ""; }
     // Returns the id as users write it: 17, 6f9619ff-8b86-d011-b42d-00c04fc964ff, some text.
     std::string to_string() const;

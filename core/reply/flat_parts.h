@@ -18,7 +18,7 @@ base::Status check_size(const Builder& builder, size_t bytes_max, size_t more_by
 
 struct FlatWriter {
     size_t bytes_max = 0;
-    bool has_binary_payloads = false;
+    PointsForm form = PointsForm::json_payloads;
     Builder builder = Builder();
     base::Status status = {};  // after an error, lists stay empty
 };

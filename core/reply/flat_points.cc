@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/base/check.h"
-#include "core/reply/flat_parts.h"
+#include "core/reply/replies_flat.h"
 
 namespace grape::reply {
 namespace {
@@ -28,10 +28,16 @@ const ReplyPoint& point_of(const ScoredPoint& hit) {
     return hit.point;
 }
 
-uint64_t big_endian(const uint8_t* bytes) {
-    uint64_t value = 0;
-    for (size_t i = 0; i < 8; i++) value = value << 8 | bytes[i];
-    return value;
+const payload::PointId& id_of(const payload::PointId& id) {
+    return id;
+}
+const payload::PointId& id_of(const auto& item) {
+    return point_of(item).id;
+}
+
+fb::Uuid uuid_of(const payload::PointId& id) {
+    const auto [high, low] = id.uuid_halves();
+    return {high, low};
 }
 
 Offset<fb::PointId> encode_id(Builder& builder, const payload::PointId& id) {
@@ -39,8 +45,7 @@ Offset<fb::PointId> encode_id(Builder& builder, const payload::PointId& id) {
         return fb::CreatePointId(builder, fb::IdKind::NUMBER, id.as_number());
     }
     if (id.kind() == IdKind::uuid) {
-        const payload::UuidBytes bytes = id.as_uuid();
-        const fb::Uuid uuid(big_endian(bytes.data()), big_endian(bytes.data() + 8));
+        const fb::Uuid uuid = uuid_of(id);
         return fb::CreatePointId(builder, fb::IdKind::UUID, 0, &uuid);
     }
     const std::string_view text = id.as_string();
@@ -116,6 +121,8 @@ struct ReplyColumns {
     Offset<flatbuffers::Vector<int64_t>> order_integers;
     Offset<flatbuffers::Vector<double>> order_reals;
     Offset<flatbuffers::Vector<Offset<fb::Scalar>>> order_values;
+    Offset<flatbuffers::Vector<const fb::Uuid*>> uuids;
+    Offset<flatbuffers::Vector<Offset<fb::ReplyField>>> fields;
 };
 
 // Writes one number for each item.
@@ -128,26 +135,78 @@ auto number_column(Builder& builder, std::span<const Item> items, Get get) {
 }
 
 template <typename Item>
-void add_ids(Builder& builder, std::span<const Item> items, ReplyColumns& columns) {
-    const bool numbers = std::all_of(items.begin(), items.end(), [](const Item& item) {
-        return point_of(item).id.kind() == IdKind::number;
-    });
-    if (numbers) {
-        columns.numbers = number_column(
-            builder, items, [](const Item& item) { return point_of(item).id.as_number(); });
+void add_ids(Builder& builder, PointsForm form, std::span<const Item> items,
+             ReplyColumns& columns) {
+    const auto all_are = [items](IdKind kind) {
+        return std::ranges::all_of(items,
+                                   [kind](const Item& item) { return id_of(item).kind() == kind; });
+    };
+    if (all_are(IdKind::number)) {
+        columns.numbers =
+            number_column(builder, items, [](const Item& item) { return id_of(item).as_number(); });
+        return;
+    }
+    if (form == PointsForm::columns && all_are(IdKind::uuid)) {
+        fb::Uuid* next = nullptr;
+        columns.uuids = builder.CreateUninitializedVectorOfStructs(items.size(), &next);
+        for (const Item& item : items) *next++ = uuid_of(id_of(item));
         return;
     }
     std::vector<Offset<fb::PointId>> ids;
     ids.reserve(items.size());
-    for (const Item& item : items) ids.push_back(encode_id(builder, point_of(item).id));
+    for (const Item& item : items) ids.push_back(encode_id(builder, id_of(item)));
     columns.ids = builder.CreateVector(ids);
 }
 
+// Sorts the members of the payloads by key.
 template <typename Item>
-Status add_payloads(Builder& builder, size_t bytes_max, bool is_binary, std::span<const Item> items,
-                    ReplyColumns& columns) {
+std::vector<ReplyField> fields_of(std::span<const Item> items) {
+    std::map<std::string_view, ReplyField> fields;
+    for (uint32_t point = 0; point < items.size(); ++point) {
+        const std::optional<std::string>& payload = point_of(items[point]).payload;
+        if (!payload || payload->empty()) continue;
+        const payload::PayloadView object(*payload);
+        auto next = fields.begin();  // most payloads have the same keys, which are sorted
+        for (size_t i = 0, size = object.size(); i < size; ++i, ++next) {
+            const std::string_view key = object.key(i);
+            if (next == fields.end() || next->first != key) next = fields.try_emplace(key).first;
+            ReplyField& field = next->second;
+            field.points.push_back(point);
+            field.values += object.member(i).encoded();
+            field.ends.push_back(static_cast<uint32_t>(field.values.size()));
+        }
+    }
+    std::vector<ReplyField> out;
+    out.reserve(fields.size());
+    for (auto& [key, field] : fields) out.emplace_back(std::move(field)).name = key;
+    return out;
+}
+
+Status add_fields(Builder& builder, size_t bytes_max, std::span<const ReplyField> fields,
+                  ReplyColumns& columns) {
+    std::vector<Offset<fb::ReplyField>> out;
+    for (const ReplyField& each : fields) {
+        GRAPE_TRY(check_size(builder, bytes_max,
+                             each.values.size() + 2 * std::span(each.ends).size_bytes()));
+        const auto name = builder.CreateString(each.name);
+        const auto points = builder.CreateVector(each.points),
+                   ends = builder.CreateVector(each.ends);
+        const auto values = builder.CreateVector(
+            reinterpret_cast<const uint8_t*>(each.values.data()), each.values.size());
+        out.push_back(fb::CreateReplyField(builder, name, points, ends, values));
+    }
+    columns.fields = builder.CreateVector(out);
+    return {};
+}
+
+template <typename Item>
+Status add_payloads(Builder& builder, size_t bytes_max, PointsForm form,
+                    std::span<const Item> items, ReplyColumns& columns) {
     const auto asked = [](const Item& item) { return point_of(item).payload.has_value(); };
     if (!std::any_of(items.begin(), items.end(), asked)) return {};
+    if (form == PointsForm::columns)
+        return add_fields(builder, bytes_max, fields_of(items), columns);
+    const bool is_binary = form == PointsForm::binary_payloads;
     std::vector<Offset<flatbuffers::String>> payloads;
     payloads.reserve(items.size());
     for (const Item& item : items) {
@@ -222,12 +281,12 @@ void add_order_values(Builder& builder, std::span<const Item> items, ReplyColumn
 }
 
 template <typename Item>
-Result<ReplyColumns> encode_columns(Builder& builder, size_t bytes_max, bool has_binary_payloads,
+Result<ReplyColumns> encode_columns(Builder& builder, size_t bytes_max, PointsForm form,
                                     std::span<const Item> items) {
     ReplyColumns columns;
-    GRAPE_TRY(add_payloads(builder, bytes_max, has_binary_payloads, items, columns));
+    GRAPE_TRY(add_payloads(builder, bytes_max, form, items, columns));
     GRAPE_TRY(add_vectors(builder, bytes_max, items, columns));
-    add_ids(builder, items, columns);
+    add_ids(builder, form, items, columns);
     columns.versions =
         number_column(builder, items, [](const Item& item) { return point_of(item).version; });
     add_order_values(builder, items, columns);
@@ -238,8 +297,7 @@ Result<ReplyColumns> encode_columns(Builder& builder, size_t bytes_max, bool has
 template <typename Item>
 Offset<fb::Points> encode_points(std::span<const Item> items, FlatWriter& out) {
     Builder& builder = out.builder;
-    const Result<ReplyColumns> columns =
-        encode_columns(builder, out.bytes_max, out.has_binary_payloads, items);
+    const Result<ReplyColumns> columns = encode_columns(builder, out.bytes_max, out.form, items);
     if (!columns.ok()) {
         out.status = columns.status();
         return {};
@@ -249,7 +307,19 @@ Offset<fb::Points> encode_points(std::span<const Item> items, FlatWriter& out) {
         scores = number_column(builder, items, [](const ScoredPoint& hit) { return hit.score; });
     return fb::CreatePoints(builder, items.size(), columns->numbers, columns->ids,
                             columns->versions, scores, columns->payloads, columns->vectors,
-                            columns->order_integers, columns->order_reals, columns->order_values);
+                            columns->order_integers, columns->order_reals, columns->order_values,
+                            columns->uuids, columns->fields);
+}
+
+Offset<fb::Points> encode_point_columns(const PointColumns& in, FlatWriter& out) {
+    GRAPE_DCHECK(out.form == PointsForm::columns && in.ids.size() == in.versions.size());
+    ReplyColumns columns;
+    out.status = add_fields(out.builder, out.bytes_max, in.fields, columns);
+    add_ids(out.builder, out.form, std::span(in.ids), columns);
+    columns.versions = out.builder.CreateVector(in.versions);
+    if (out.status.ok()) out.status = check_size(out.builder, out.bytes_max);
+    return fb::CreatePoints(out.builder, in.ids.size(), columns.numbers, columns.ids,
+                            columns.versions, 0, 0, 0, 0, 0, 0, columns.uuids, columns.fields);
 }
 
 }  // namespace
@@ -292,6 +362,12 @@ Offset<fb::Points> to_flat(const std::vector<ReplyPoint>& points, FlatWriter& ou
 
 Offset<fb::Points> to_flat(const std::vector<ScoredPoint>& hits, FlatWriter& out) {
     return encode_points(std::span(hits), out);
+}
+
+Offset<fb::ScrollReply> to_flat(const ScrollReply& in, FlatWriter& out) {
+    const auto points =
+        in.columns ? encode_point_columns(*in.columns, out) : to_flat(in.points, out);
+    return fb::CreateScrollReply(out.builder, points, to_flat(in.next_page_offset, out));
 }
 
 }  // namespace grape::reply

@@ -34,6 +34,9 @@ struct ScrollReply {
     std::optional<payload::PointId> next_page_offset = {};
     std::optional<uint64_t> payload_reads = {};
     ReplyMemory memory = {};
+    // With Request::wants_columns, the points may be here instead.
+    std::optional<PointColumns> columns = {};
+    static constexpr size_t first_late = 4;
 };
 
 struct CountReply {

@@ -22,15 +22,6 @@ Offset<fb::PointsReply> to_flat(const PointsReply& in, FlatWriter& out) {
     return table.Finish();
 }
 
-Offset<fb::ScrollReply> to_flat(const ScrollReply& in, FlatWriter& out) {
-    const auto points = to_flat(in.points, out);
-    const auto next_page_offset = to_flat(in.next_page_offset, out);
-    fb::ScrollReplyBuilder table(out.builder);
-    table.add_points(points);
-    table.add_next_page_offset(next_page_offset);
-    return table.Finish();
-}
-
 Offset<fb::CountReply> to_flat(const CountReply& in, FlatWriter& out) {
     fb::CountReplyBuilder table(out.builder);
     table.add_count(in.count);

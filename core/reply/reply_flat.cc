@@ -116,8 +116,8 @@ Offset<fb::ExplainReply> to_flat(const ExplainReply& in, FlatWriter& out) {
 }
 
 Result<std::string> encode_reply_flatbuffers(const Reply& reply, size_t bytes_max,
-                                             bool has_binary_payloads) {
-    FlatWriter out{bytes_max, has_binary_payloads};
+                                             PointsForm form) {
+    FlatWriter out{bytes_max, form};
     Builder& builder = out.builder;
     const auto encode = [&](const auto& body) {
         return reply_with(to_flat(body, out), reply, builder);

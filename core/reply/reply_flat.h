@@ -12,6 +12,6 @@ namespace grape::reply {
 // Returns Code::limit if the message would be larger than `bytes_max`.
 base::Result<std::string> encode_reply_flatbuffers(
     const Reply& reply, size_t bytes_max = base::limits::message_bytes_max,
-    bool has_binary_payloads = false);
+    PointsForm form = PointsForm::json_payloads);
 
 }  // namespace grape::reply

@@ -40,6 +40,22 @@ struct ScoredPoint {
     float score = 0;
 };
 
+// One key of the payloads of a list of points; see ReplyField in schema/reply.fbs.
+struct ReplyField {
+    std::string name;
+    std::vector<uint32_t> points = {}, ends = {};
+    std::string values = {};
+};
+// Points without vectors.
+struct PointColumns {
+    std::vector<payload::PointId> ids;
+    std::vector<uint64_t> versions;
+    std::vector<ReplyField> fields;  // sorted by name; each has a value
+};
+
+// How FlatBuffers hold points: see GRAPE_BINARY_PAYLOADS and GRAPE_COLUMNS in the C API.
+enum class PointsForm : uint8_t { json_payloads, binary_payloads, columns };
+
 // Memory reserved for the points of a reply, until the reply is destroyed. May be null.
 using ReplyMemory = std::shared_ptr<base::MemoryHold>;
 

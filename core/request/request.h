@@ -53,7 +53,7 @@ struct Request {
     // Only a server sets these two. Strict mode does not limit what it chooses itself.
     uint64_t server_timeout_s = 0;  // if not 0, it is used instead of `timeout_s`
     bool is_internal = false;       // the request is not that of a client
-    // Only the nodes of a cluster set the rest (net/cluster/host/shard_codec.h).
+    // Only the nodes of a cluster set the next ones (net/cluster/host/shard_codec.h).
     static constexpr size_t first_late = 6;
     uint64_t splits = 0;      // that the shard has had, as far as the sender knows
     uint64_t room_bytes = 0;  // for the payloads that a write sets or writes again; 0: any
@@ -63,6 +63,8 @@ struct Request {
     bool ignores_memory_limit = false;
     // The time by which points have expired for a write. Without it, a replica lets none expire.
     uint64_t wall_ms = 0;
+    // Only the C API sets this, for a reply in columns: a scroll may fill ScrollReply::columns.
+    bool wants_columns = false;
 };
 
 }  // namespace grape::request

@@ -118,3 +118,30 @@ def test_a_scroll_in_any_order_has_each_lasting_point_once(folder):
             transaction.collection("c").to_arrow()
             transaction.collection("c").delete(1)
             points.upsert([10**6], [[1]])
+
+
+@pytest.mark.parametrize("kind", ["numbers", "uuids", "mixed"])
+def test_scans_of_indexed_fields_have_the_values_of_points(folder, kind):
+    """The indexes are in files and in memory. Only the pages with an odd value need payloads."""
+    dice = random.Random(os.environ["GRAPE_SEED"] + kind)
+    makers = {"keyword": lambda: "é" * dice.randrange(40), "integer": lambda: dice.randrange(-2**40, 2**40),
+              "float": dice.random, "bool": lambda: dice.random() < 0.5, "uuid": lambda: IDS["uuids"](dice)}
+
+    def payloads(count):
+        return [{name: make() for name, make in makers.items() if name == "keyword" or dice.random() < 0.9}
+                for _ in range(count)]
+
+    with grapedb.open(folder) as db:
+        points, ids = db.create_collection("c", dim=1), list(dict.fromkeys(IDS[kind](dice) for _ in range(COUNT)))
+        for name in [*makers, "unused"]:
+            points.create_index(name, name.replace("unused", "keyword"))
+        points.upsert(ids, [[1]] * len(ids), payloads(len(ids)))
+        points.optimize()
+        points.upsert(dice.sample(ids, 200), [[1]] * 200, payloads(200))
+        points.delete(dice.sample(ids[:-1], 50))
+        for odd in ("plain", *dice.sample(VALUES, 2)):
+            points.upsert(ids[-1:], [[1]], [{"keyword": odd}])
+            for chosen in (False, ["keyword", "unused", "keyword"], list(makers)):
+                wanted = grapedb.Points(points.scroll(payload=chosen)).to_arrow()
+                assert points.to_arrow(payload=chosen).equals(wanted)
+                assert rows_of(points.scan(payload=chosen).read_all()) == rows_of(wanted)

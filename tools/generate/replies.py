@@ -12,7 +12,7 @@ TYPES = {
     "Memory": "ReplyMemory", "Aliases": "std::vector<Alias>", "FieldKind": "index::field::FieldKind",
     "Schema": "request::FieldSchema", "PointId": "payload::PointId", "Scalar": "query::MatchScalar",
     "CollectionConfig": "request::CollectionConfig", "Durability": "request::Durability",
-    "Number": "payload::Number",
+    "Number": "payload::Number", "Columns": "PointColumns",
 }
 JSON_ENTRY = re.compile(r"(?:(\w*)=)?(\w+)(\?|\{|\(\)|\[\w+\])?|\}")
 
@@ -78,6 +78,8 @@ class Replies:
             if field.comment:
                 yield f"// {field.comment}"
             yield self.member(field)
+        if any(is_late := ["late" in field.attributes for field in self.members(table)]):
+            yield f"static constexpr size_t first_late = {is_late.index(True)};"
         yield "};"
 
     def json_writer(self, table: Message) -> Iterator[str]:

@@ -131,9 +131,9 @@ class Connection(_Connection):
         """Returns the `result` of the reply."""
         return json.loads(bytes(self.native.request(_native.JSON, *encode(message))))["result"]
 
-    def read(self, message: Mapping[str, Any]) -> _native.Buffer:
+    def read(self, message: Mapping[str, Any], encoding: int = _native.MIXED) -> _native.Buffer:
         """Returns a reply that contains points."""
-        return self.native.request(_native.MIXED, *encode(message))
+        return self.native.request(encoding, *encode(message))
 
     def read_flat(self, message: bytes, blobs: Sequence[Any] = ()) -> _native.Buffer:
         """Sends the result of `encode_search()`, `encode_groups()` or `encode_get()`."""
@@ -149,8 +149,8 @@ class AsyncConnection(_Connection):
     async def send(self, message: Mapping[str, Any]) -> Any:
         return json.loads(bytes(await self._submit(_native.JSON, *encode(message))))["result"]
 
-    async def read(self, message: Mapping[str, Any]) -> _native.Buffer:
-        return await self._submit(_native.MIXED, *encode(message))
+    async def read(self, message: Mapping[str, Any], encoding: int = _native.MIXED) -> _native.Buffer:
+        return await self._submit(encoding, *encode(message))
 
     async def read_flat(self, message: bytes, blobs: Sequence[Any] = ()) -> _native.Buffer:
         return await self._submit(_native.FLATBUFFERS, message, blobs)

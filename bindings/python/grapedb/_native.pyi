@@ -13,6 +13,7 @@ _R = TypeVar("_R")
 VERSION: str
 JSON: int
 MIXED: int
+COLUMNS: int
 FLATBUFFERS: int
 DURABILITY_FULL: int
 DURABILITY_GROUP: int
@@ -68,12 +69,15 @@ PageColumn: TypeAlias = list[Any] | tuple[str, list[bytes]]
 
 def read_page_as_lists(reply: Buffer, /) -> tuple[bytes, PageColumn, list[tuple[str, bytes, PageColumn]],
                                                   list[VectorColumn], int | str | None]:
-    """Returns these parts of a scroll's reply: a uint64 for each point that never descends in the order of ids;
+    """Returns these parts of a scroll's reply in COLUMNS: a uint64 for each point that never descends in the order of ids;
     the ids; each field with the uint32 rows that have it, and its values; the vectors; the next offset."""
 
 def read_page_as_buffers(reply: Buffer, /) -> tuple[bytes, PageColumn, list[tuple[str, bytes, PageColumn]],
                                                     list[VectorColumn], int | str | None]:
     """Does the same, but returns buffers for the columns that have one simple type."""
+
+def take_texts(ends: Any, texts: Any, order: Any, new_ends: Any, new_texts: Any, /) -> None:
+    """Copies Arrow's strings at the positions in an array of intp to the two buffers of a new array."""
 
 def make_stop() -> object:
     """Returns a token that ends calls early."""

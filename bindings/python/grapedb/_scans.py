@@ -15,7 +15,7 @@ import numpy.typing as npt
 
 from . import _frames as frames
 from . import _replies as replies
-from ._native import Buffer, read_page_as_buffers, read_page_as_lists
+from ._native import COLUMNS, Buffer, read_page_as_buffers, read_page_as_lists, take_texts
 from ._searches import parts
 from ._types import PayloadSelection, VectorSelection
 from .errors import Error, InvalidError, LimitError, NoMemoryError
@@ -109,10 +109,25 @@ def _joined(pages: list[Page], key: Key) -> Any:
                                 for page in pages])
 
 
+def _order_of_distinct(ranks: npt.NDArray[np.uint64]) -> Positions | None:
+    """Sorting the high bits of each rank with its position is much faster than argsort(), and usually enough."""
+    bits = len(ranks).bit_length()
+    keys = ranks - ranks.min(initial=2**64 - 1)
+    keys <<= np.uint64(min(64 - int(keys.max(initial=1)).bit_length(), bits))
+    low = np.uint64((1 << bits) - 1)
+    keys &= ~low
+    keys |= np.arange(len(ranks), dtype=np.uint64)
+    keys.sort()
+    if (keys[1:] ^ keys[:-1]).min(initial=2**64 - 1) > low:
+        keys &= low
+        return keys.astype(np.intp)
+    order = np.argsort(ranks)
+    return order if np.diff(ranks[order]).all() else None
+
+
 def _order_of(ranks: npt.NDArray[np.uint64], ids: Any) -> Positions:
     """Returns the positions of the ids in ascending order. An id that was written meanwhile can come twice."""
-    order = np.argsort(ranks)
-    if np.diff(ranks[order]).all():
+    if (order := _order_of_distinct(ranks)) is not None:
         return order
     if isinstance(ids, list):
         places = {each: i for i, each in enumerate(zip(ranks.tolist(), ids, strict=True))}
@@ -124,23 +139,41 @@ def _order_of(ranks: npt.NDArray[np.uint64], ids: Any) -> Positions:
     return np.asarray(found, np.intp).compress(is_last)
 
 
+def _taken(column: Any, order: Positions) -> Any:
+    if isinstance(column, list):
+        return list(map(column.__getitem__, order.tolist()))
+    arrow = frames.need("pyarrow")
+    if column.type != arrow.string() or column.null_count:
+        return column.take(order)
+    assert column.offset == 0
+    buffers = [arrow.allocate_buffer(each.size) for each in column.buffers()[1:]]  # No position comes twice.
+    take_texts(*column.buffers()[1:], order, *buffers)
+    return arrow.Array.from_buffers(column.type, len(order), [None, *buffers])
+
+
+def _sorted_keys(pages: list[Page], order: Positions) -> list[Key]:
+    """Returns the keys that the points at these positions have, by the first point that has them."""
+    count = sum(len(page.ranks) for page in pages)
+    keys = {key for page in pages for key in page.rows}
+    if all(len(page.rows) == len(keys) and all(len(rows) == len(page.ranks) for rows in page.rows.values())
+           for page in pages):
+        return sorted(keys)
+    places = np.full(count, count)
+    places[order] = np.arange(len(order))
+    first_place = dict.fromkeys(keys, count)
+    for page in pages:
+        for key, rows in page.rows.items():
+            first_place[key] = min(first_place[key], int(places[rows].min()))
+        places = places[len(page.ranks):]
+    return sorted((key for key in keys if first_place[key] < count), key=lambda key: (first_place[key], key))
+
+
 def sorted_columns(pages: list[Page]) -> frames.Named:
     """Returns the columns as if the points had come in the order of their ids."""
     ids = _joined(pages, _ID) if any(len(page.ranks) for page in pages) else []
     order = _order_of(np.concatenate([page.ranks for page in pages]), ids)
-    places = np.full(len(ids), len(ids))
-    places[order] = np.arange(len(order))
-    first_place: dict[Key, int] = {}
-    for page in pages:
-        for key, rows in page.rows.items():
-            first_place[key] = min(first_place.get(key, len(ids)), int(places[rows].min()))
-        places = places[len(page.ranks):]
-
-    def taken(column: Any) -> Any:
-        return list(map(column.__getitem__, order.tolist())) if isinstance(column, list) else column.take(order)
-
-    keys = sorted((key for key in first_place if first_place[key] < len(ids)), key=lambda key: (first_place[key], key))
-    return _named({_ID: taken(ids)} | {key: taken(_joined(pages, key)) for key in keys})
+    return _named({_ID: _taken(ids, order)}
+                  | {key: _taken(_joined(pages, key), order) for key in _sorted_keys(pages, order)})
 
 
 def _named(columns: dict[Key, Any]) -> frames.Named:
@@ -211,7 +244,7 @@ def _one_state(connection: Connection) -> Iterator[Callable[[Mapping[str, Any]],
     begin = {"begin_transaction": {"read_only": True, "timeout_ms": _STREAM_TIMEOUT_MS}}
     transaction = connection.send(begin)["transaction"]
     try:
-        yield lambda page: connection.read({"scroll_points": page, "transaction": transaction})
+        yield lambda page: connection.read({"scroll_points": page, "transaction": transaction}, COLUMNS)
     finally:
         with contextlib.suppress(Error):  # The database may be closed.
             connection.send({"rollback_transaction": {}, "transaction": transaction})

@@ -15,7 +15,7 @@ from . import _searches as searches
 from . import _texts as text_search
 from ._collection_writes import _CollectionWrites
 from ._frames import Named, arrow_table, data_frame, need
-from ._native import Buffer, encode_get, encode_groups, encode_search, read_groups, read_points
+from ._native import COLUMNS, Buffer, encode_get, encode_groups, encode_search, read_groups, read_points
 from ._types import (Durability, FieldType, PayloadSelection, PointId, PointIds, Prefetch, Query,
                      VectorParams, Vectors, VectorSelection)
 from .embedders import Reranker
@@ -149,7 +149,8 @@ class Collection(_CollectionWrites):
         pager, pages = scans.Pager(members, arrow), []
         while pager.has_more:
             with pager.shrinking():
-                pages.append(pager.take(self._read("scroll_points", pager.members)))
+                message = {"scroll_points": pager.members, "transaction": self._transaction}
+                pages.append(pager.take(self._connection.read(message, COLUMNS)))
         return scans.sorted_columns(pages)
 
     def count(self, filter: FilterLike | None = None) -> int:

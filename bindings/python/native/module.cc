@@ -67,6 +67,7 @@ struct Constant {
 constexpr Constant kConstants[] = {
     {"JSON", GRAPE_JSON},
     {"MIXED", GRAPE_MIXED | int{GRAPE_BINARY_PAYLOADS}},
+    {"COLUMNS", GRAPE_MIXED | int{GRAPE_COLUMNS}},
     {"FLATBUFFERS", GRAPE_FLATBUFFERS | int{GRAPE_BINARY_PAYLOADS}},
     {"DURABILITY_FULL", GRAPE_DURABILITY_FULL},
     {"DURABILITY_GROUP", GRAPE_DURABILITY_GROUP},
@@ -92,6 +93,7 @@ PyMethodDef functions[] = {
     {"read_groups", read_reply<read_groups>, METH_O, nullptr},
     {"read_page_as_lists", read_reply<read_page_as_lists>, METH_O, nullptr},
     {"read_page_as_buffers", read_reply<read_page_as_buffers>, METH_O, nullptr},
+    {"take_texts", take_texts, METH_VARARGS, nullptr},
     {"read_arrays", read_reply<read_arrays>, METH_O, nullptr},
     {"encode_get", reinterpret_cast<PyCFunction>(reinterpret_cast<void (*)()>(encode_get)),
      METH_FASTCALL, nullptr},

@@ -183,24 +183,38 @@ Ref make_group(const fb::Group& group, const char* reply) {
 
 std::array<char, 36> uuid_text(const fb::Uuid& uuid) {
     constexpr uint8_t kPlaces[] = {0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34};
+    static constexpr auto kDigits = [] {
+        std::array<std::array<char, 2>, 256> pairs = {};
+        for (size_t i = 0; i < pairs.size(); ++i)
+            pairs[i] = {"0123456789abcdef"[i / 16], "0123456789abcdef"[i % 16]};
+        return pairs;
+    }();
     std::array<char, 36> text;
     text.fill('-');
     for (size_t i = 0; i < std::size(kPlaces); ++i) {
         const uint64_t byte = (i < 8 ? uuid.high() : uuid.low()) >> (56 - i % 8 * 8);
-        text[kPlaces[i]] = "0123456789abcdef"[byte >> 4 & 15];
-        text[kPlaces[i] + 1U] = "0123456789abcdef"[byte & 15];
+        std::memcpy(&text[kPlaces[i]], kDigits[byte & UINT8_MAX].data(), 2);
     }
     return text;
 }
 
-Ref make_id(const fb::PointId& id) {
-    if (id.kind() == fb::IdKind::NUMBER) return Ref(PyLong_FromUnsignedLongLong(id.number()));
-    if (id.kind() == fb::IdKind::TEXT) return make_text(*id.text());
-    const auto text = uuid_text(*id.uuid());
+namespace {
+
+Ref make_uuid(const fb::Uuid& uuid) {
+    const auto text = uuid_text(uuid);
     return Ref(PyUnicode_FromStringAndSize(text.data(), std::ssize(text)));
 }
 
+}  // namespace
+
+Ref make_id(const fb::PointId& id) {
+    if (id.kind() == fb::IdKind::NUMBER) return Ref(PyLong_FromUnsignedLongLong(id.number()));
+    if (id.kind() == fb::IdKind::TEXT) return make_text(*id.text());
+    return make_uuid(*id.uuid());
+}
+
 Ref make_id(const fb::Points& points, uint32_t i) {
+    if (points.uuids() != nullptr) return make_uuid(*points.uuids()->Get(i));
     if (points.numbers() == nullptr) return make_id(*points.ids()->Get(i));
     return Ref(PyLong_FromUnsignedLongLong(points.numbers()->Get(i)));
 }

@@ -1,8 +1,8 @@
 #include "bindings/python/native/table.h"
 
 #include <algorithm>
-#include <map>
-#include <string>
+#include <span>
+#include <string_view>
 #include <vector>
 
 #include "bindings/python/native/payload.h"
@@ -13,15 +13,29 @@ namespace grape::python {
 namespace {
 
 // The values of one key, in binary form.
-struct Cells {
-    std::vector<uint32_t> rows;
-    std::vector<std::string_view> values;
+class Cells {
+  public:
+    explicit Cells(const fb::ReplyField& field)
+        : rows(field.points()->data(), field.points()->size()),
+          bytes(reinterpret_cast<const char*>(field.values()->data()), field.values()->size()),
+          ends_(field.ends()->data()) {}
+
+    std::string_view operator[](size_t i) const {
+        const uint32_t begin = i == 0 ? 0 : ends_[i - 1];
+        return {bytes.data() + begin, ends_[i] - begin};
+    }
+
+    const std::span<const uint32_t> rows;
+    const std::string_view bytes;
+
+  private:
+    const uint32_t* ends_;
 };
 
-template <typename Item>
-Ref bytes_of(const std::vector<Item>& items) {
+template <typename Items>
+Ref bytes_of(const Items& items) {
     return Ref(PyBytes_FromStringAndSize(reinterpret_cast<const char*>(items.data()),
-                                         static_cast<Py_ssize_t>(items.size() * sizeof(Item))));
+                                         static_cast<Py_ssize_t>(std::span(items).size_bytes())));
 }
 
 // Returns the name of a type of Arrow with its buffers, the first of which marks the valid rows.
@@ -43,8 +57,8 @@ uint8_t family_of(std::string_view value) {
 // Returns kNull unless the values that are not null belong to one family.
 uint8_t common_family(const Cells& cells) {
     uint8_t found = kNull;
-    for (const std::string_view value : cells.values) {
-        const uint8_t family = family_of(value);
+    for (size_t i = 0; i < cells.rows.size(); ++i) {
+        const uint8_t family = family_of(cells[i]);
         if (family == kNull) continue;
         if (found != kNull && found != family) return kNull;
         found = family;
@@ -53,11 +67,12 @@ uint8_t common_family(const Cells& cells) {
 }
 
 Ref make_texts(const Cells& cells, const std::vector<uint8_t>& valid, uint32_t count) {
-    std::vector<int32_t> ends(size_t{count} + 1);  // a reply has less than 2 GiB
-    std::vector<char> bytes;
+    std::vector<int32_t> ends(size_t{count} + 1);                     // a reply has less than 2 GiB
+    std::vector<char> bytes(cells.bytes.size() - cells.rows.size());  // without the tags
+    char* next = bytes.data();
     for (size_t i = 0; i < cells.rows.size(); ++i) {
-        bytes.insert(bytes.end(), cells.values[i].begin() + 1, cells.values[i].end());
-        ends[cells.rows[i] + 1] = static_cast<int32_t>(bytes.size());
+        next = std::ranges::copy(cells[i].substr(1), next).out;
+        ends[cells.rows[i] + 1] = static_cast<int32_t>(next - bytes.data());
     }
     for (size_t i = 1; i < ends.size(); ++i) ends[i] = std::max(ends[i], ends[i - 1]);
     return make_buffers("string", valid, ends, bytes);
@@ -69,8 +84,7 @@ Ref make_field(const Cells& cells, uint32_t count, bool wants_buffers, PayloadDe
         std::vector<uint8_t> out(count / 8 + 1);
         for (size_t i = 0; i < cells.rows.size(); ++i) {
             const uint32_t row = cells.rows[i];
-            out[row / 8] |=
-                static_cast<uint8_t>(is_set(tag_of(cells.values[i])) ? 1 << row % 8 : 0);
+            out[row / 8] |= static_cast<uint8_t>(is_set(tag_of(cells[i])) ? 1 << row % 8 : 0);
         }
         return out;
     };
@@ -81,39 +95,27 @@ Ref make_field(const Cells& cells, uint32_t count, bool wants_buffers, PayloadDe
     if (family == kInteger || family == kReal) {
         std::vector<int64_t> numbers(count);
         for (size_t i = 0; i < cells.rows.size(); ++i) {
-            if (tag_of(cells.values[i]) != kNull) numbers[cells.rows[i]] = bits_of(cells.values[i]);
+            if (tag_of(cells[i]) != kNull) numbers[cells.rows[i]] = bits_of(cells[i]);
         }
         return make_buffers(family == kReal ? "double" : "int64", valid(), numbers);
     }
     size_t next = 0;
     return make_list(count, [&](uint32_t row) {
         const bool has_value = next < cells.rows.size() && cells.rows[next] == row;
-        return has_value ? decoder.decode(cells.values[next++]) : Ref::borrow(Py_None);
+        return has_value ? decoder.decode(cells[next++]) : Ref::borrow(Py_None);
     });
 }
 
 Ref make_fields(const fb::Points& points, bool wants_buffers) {
     const auto count = static_cast<uint32_t>(points.count());
-    std::map<std::string_view, Cells> fields;
-    for (uint32_t row = 0; points.payloads() != nullptr && row < count; ++row) {
-        const flatbuffers::String& payload = *points.payloads()->Get(row);
-        const Container object({payload.c_str(), payload.size()});
-        auto next = fields.begin();  // most payloads have the same keys, which are sorted
-        for (size_t i = 0; i < object.size(); ++i, ++next) {
-            if (next == fields.end() || next->first != object.key(i))
-                next = fields.try_emplace(object.key(i)).first;
-            next->second.rows.push_back(row);
-            next->second.values.push_back(object.value(i));
-        }
-    }
     PayloadDecoder decoder;
-    auto next = fields.begin();
-    return make_list(fields.size(), [&](size_t) {
-        const auto& [key, cells] = *next++;
+    return make_list(points.fields() == nullptr ? 0 : points.fields()->size(), [&](uint32_t i) {
+        const fb::ReplyField& field = *points.fields()->Get(i);
+        const Cells cells(field);
         const Ref rows = bytes_of(cells.rows);
         const Ref values = rows ? make_field(cells, count, wants_buffers, decoder) : Ref();
         const Ref name(
-            values ? PyUnicode_FromStringAndSize(key.data(), static_cast<Py_ssize_t>(key.size()))
+            values ? PyUnicode_FromStringAndSize(field.name()->c_str(), field.name()->size())
                    : nullptr);
         return Ref(name ? PyTuple_Pack(3, name.get(), rows.get(), values.get()) : nullptr);
     });
@@ -127,6 +129,15 @@ Ref make_ids(const fb::Points& points, bool wants_buffers) {
         std::all_of(numbers->begin(), numbers->end(), [](uint64_t id) { return id <= INT64_MAX; }))
         return make_buffers("int64", valid,
                             std::vector<uint64_t>(numbers->begin(), numbers->end()));
+    if (wants_buffers && points.uuids() != nullptr) {
+        std::vector<int32_t> ends(size_t{count} + 1);
+        std::vector<std::array<char, 36>> texts(count);
+        for (uint32_t i = 0; i < count; ++i) {
+            texts[i] = uuid_text(*points.uuids()->Get(i));
+            ends[i + 1] = ends[i] + static_cast<int32_t>(texts[i].size());
+        }
+        return make_buffers("string", valid, ends, texts);
+    }
     const auto is_number = [](const fb::PointId* id) { return id->kind() == fb::IdKind::NUMBER; };
     if (!wants_buffers || numbers != nullptr ||
         std::any_of(points.ids()->begin(), points.ids()->end(), is_number))
@@ -150,6 +161,7 @@ Ref make_ids(const fb::Points& points, bool wants_buffers) {
 uint64_t rank_of(const fb::Points& points, uint32_t i) {
     constexpr uint64_t kKind = uint64_t{1} << 62;
     if (points.numbers() != nullptr) return std::min(points.numbers()->Get(i), kKind - 1);
+    if (points.uuids() != nullptr) return kKind | points.uuids()->Get(i)->high() >> 2;
     const fb::PointId& id = *points.ids()->Get(i);
     if (id.kind() == fb::IdKind::NUMBER) return std::min(id.number(), kKind - 1);
     return id.kind() == fb::IdKind::UUID ? kKind | id.uuid()->high() >> 2 : 2 * kKind;
@@ -171,7 +183,61 @@ Ref read_page(const grape_buffer& buffer, bool wants_buffers) {
     });
 }
 
+// Holds an argument of the format "y*" or "w*".
+template <typename Item>
+struct Argument {
+    Py_buffer view = {};
+
+    ~Argument() { PyBuffer_Release(&view); }
+    std::span<Item> items() const {
+        return {static_cast<Item*>(view.buf), static_cast<size_t>(view.len) / sizeof(Item)};
+    }
+};
+
+// The two buffers of an array of Arrow's strings.
+struct Texts {
+    Argument<uint32_t> ends;
+    Argument<char> bytes;
+};
+
+// Unlike Arrow's take(), it fetches the texts ahead of their use, which is most of the work.
+// Returns false if anything is out of range.
+bool take_in_order(const Texts& from, std::span<const size_t> order, const Texts& to) {
+    constexpr size_t kAhead = 16;
+    const std::span<const uint32_t> ends = from.ends.items();
+    const std::span<uint32_t> new_ends = to.ends.items();
+    const std::span<char> bytes = from.bytes.items(), out = to.bytes.items();
+    if (ends.empty() || new_ends.size() <= order.size() ||
+        std::ranges::any_of(order, [&](size_t at) { return at >= ends.size() - 1; })) {
+        return false;
+    }
+    new_ends[0] = 0;
+    for (size_t i = 0; i < order.size(); ++i) {
+        if (i + 2 * kAhead < order.size()) {
+            __builtin_prefetch(&ends[order[i + 2 * kAhead]]);
+            for (const uint32_t end : ends.subspan(order[i + kAhead], 2))
+                __builtin_prefetch(bytes.data() + std::min<size_t>(end, bytes.size()));
+        }
+        const uint32_t begin = ends[order[i]], end = ends[order[i] + 1];
+        if (begin > end || end > bytes.size() || end - begin > out.size() - new_ends[i])
+            return false;
+        std::copy_n(bytes.data() + begin, end - begin, out.data() + new_ends[i]);
+        new_ends[i + 1] = new_ends[i] + (end - begin);
+    }
+    return true;
+}
+
 }  // namespace
+
+PyObject* take_texts(PyObject*, PyObject* arguments) {
+    Texts from, to;
+    Argument<const size_t> order;
+    if (!PyArg_ParseTuple(arguments, "y*y*y*w*w*", &from.ends.view, &from.bytes.view, &order.view,
+                          &to.ends.view, &to.bytes.view))
+        return nullptr;
+    if (take_in_order(from, order.items(), to)) Py_RETURN_NONE;
+    return PyErr_Format(PyExc_ValueError, "a text is out of range");
+}
 
 Ref read_page_as_lists(const grape_buffer& buffer) {
     return read_page(buffer, false);

@@ -584,9 +584,11 @@ GRAPE_API GRAPE_CHECKED grape_status grape_count(grape_db* db, const char* colle
  * GRAPE_MIXED: the request is JSON and the reply is a Reply of schema/reply.fbs. Requests are then
  * as easy to write as JSON, and vectors in replies are not converted to text. */
 enum { GRAPE_JSON = 1, GRAPE_FLATBUFFERS = 2, GRAPE_MIXED = 3 };
-/* Add this to GRAPE_FLATBUFFERS or GRAPE_MIXED to get the payloads of points in their binary form
- * (docs/formats/payload.md) instead of JSON. */
-enum { GRAPE_BINARY_PAYLOADS = 256 };
+/* Add one of these to GRAPE_FLATBUFFERS or GRAPE_MIXED. With GRAPE_BINARY_PAYLOADS, the payloads of
+ * points have their binary form (docs/formats/payload.md) instead of JSON. With GRAPE_COLUMNS,
+ * their binary values come in one column for each key, and UUIDs in an array (Points in reply.fbs).
+ */
+enum { GRAPE_BINARY_PAYLOADS = 256, GRAPE_COLUMNS = 512 };
 
 /* Types of the elements of a blob. */
 enum {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/engine/read/reply_points.h"
+#include "core/engine/read/point_columns.h"
 
 namespace grape::engine::read {
 
@@ -23,7 +23,9 @@ class Page {
     // Returns false if the page was already full. The next page then begins with this row, whose
     // offset is `id`.
     Result<bool> take(uint32_t row, const payload::PointId& id) {
-        GRAPE_TRY(reader_.shard().stop().check());
+        constexpr size_t kRowsPerCheck = 16;
+        if (filter_ != nullptr || list_.rows.size() % kRowsPerCheck == 0)
+            GRAPE_TRY(reader_.shard().stop().check());
         if (filter_ != nullptr) {
             if (!filter_->may_match(row)) return true;
             GRAPE_ASSIGN(const bool matches, filter_->matches(row));
@@ -36,8 +38,13 @@ class Page {
         list_.rows.push_back(row);
         return true;
     }
-    Result<reply::ScrollReply> reply(const snapshot::Services& services) {
-        GRAPE_ASSIGN(reply_.points, read_list(services, list_));
+    Result<reply::ScrollReply> reply(const snapshot::Services& services, bool wants_columns) {
+        if (wants_columns) {
+            GRAPE_ASSIGN(reply_.columns, read_columns(services, list_));
+        }
+        if (!reply_.columns) {
+            GRAPE_ASSIGN(reply_.points, read_list(services, list_));
+        }
         if (filter_ != nullptr) reply_.payload_reads = filter_->payload_reads();
         reply_.memory = reader_.memory();
         return std::move(reply_);
@@ -166,7 +173,7 @@ Result<reply::ScrollReply> scroll_points(const snapshot::Services& services, con
     } else {
         GRAPE_TRY(scroll_ids(services, *reader, request.offset, page));
     }
-    return page.reply(services);
+    return page.reply(services, view.wants_columns);
 }
 
 Result<reply::CountReply> count_points(const snapshot::Services& services, const ReadView& view,

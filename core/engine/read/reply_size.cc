@@ -12,12 +12,16 @@ constexpr uint64_t kReplyFloatBytes = sizeof(float) + 12, kReplyPayloadCopies = 
 
 uint64_t ReplySize::bytes_of(const reply::ReplyPoint& point) {
     uint64_t bytes = sizeof(reply::ScoredPoint) + 64;
-    if (point.payload) bytes += kReplyPayloadCopies * point.payload->size();
+    if (point.payload) bytes += bytes_of_values(point.payload->size());
     if (!point.vectors) return bytes;
     for (const reply::ReplyVector& each : *point.vectors) {
         bytes += sizeof(each) + (each.values.size() + each.indices.size()) * kReplyFloatBytes;
     }
     return bytes;
+}
+
+uint64_t ReplySize::bytes_of_values(uint64_t bytes) {
+    return kReplyPayloadCopies * bytes;
 }
 
 base::Status ReplySize::add(uint64_t bytes) {

@@ -312,12 +312,8 @@ payload::PointId RowFiles::id(uint32_t row) const {
     if (found.part == nullptr) return {};
     const auto kind = static_cast<IdKind>(found[kIdKind]);
     if (kind == IdKind::number) return payload::PointId::number(found[kIdHigh]);
-    if (kind == IdKind::uuid) {
-        static_assert(std::endian::native == std::endian::little);
-        const std::array halves = {__builtin_bswap64(found[kIdHigh]),
-                                   __builtin_bswap64(found[kIdLow])};
-        return payload::PointId::uuid(std::bit_cast<payload::UuidBytes>(halves));
-    }
+    if (kind == IdKind::uuid)
+        return payload::PointId::uuid_of_halves(found[kIdHigh], found[kIdLow]);
     std::string key(1, static_cast<char>(kind));
     key.append(found.part->strings + found[kTextAt], static_cast<size_t>(found[kTextSize]));
     // This cannot fail: open() verified the record.

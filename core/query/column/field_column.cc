@@ -63,11 +63,11 @@ Result<bool> FieldColumn::read_source(size_t number, uint32_t row, uint64_t vers
 Result<const FieldValues*> FieldColumn::read(uint32_t row) {
     constexpr const FieldValues* kUnknown = nullptr;
     if (!exists()) return kUnknown;
-    GRAPE_TRY(shard_->stop().check());
+    constexpr uint32_t kStepMax = 16, kStepsPerCheck = 16;
+    steps_ = row - std::exchange(last_row_, row) <= kStepMax ? steps_ + 1 : 0;
+    if (steps_ % kStepsPerCheck == 0) GRAPE_TRY(shard_->stop().check());
     const uint64_t version = shard_->written_at(row);
     if (version <= field_->covered_after || version > field_->covered_until) return kUnknown;
-    constexpr uint32_t kStepMax = 16;
-    steps_ = row - std::exchange(last_row_, row) <= kStepMax ? steps_ + 1 : 0;
     for (size_t i = 0; i < field_->sources.size(); ++i) {
         GRAPE_ASSIGN(const bool is_found, read_source(i, row, version));
         if (!is_found) continue;
@@ -75,6 +75,13 @@ Result<const FieldValues*> FieldColumn::read(uint32_t row) {
         return values_.facts.has_other || may_be_damaged ? kUnknown : &values_;
     }
     return kUnknown;
+}
+
+Result<bool> FieldColumn::append_value(uint32_t row, std::string& out) {
+    GRAPE_ASSIGN(const FieldValues* values, read(row));
+    if (values == nullptr || values->facts.form == ValueForm::unknown) return false;
+    if (values->size() != 0) append_key_as_value(out, (*values)[0], kind(), values->facts.form);
+    return true;
 }
 
 ColumnPayloads::ColumnPayloads(const ShardSource& shard, std::span<const payload::JsonPath> paths) {
@@ -97,15 +104,6 @@ ColumnPayloads::ColumnPayloads(const ShardSource& shard, std::span<const payload
         members_.clear();
 }
 
-Result<bool> ColumnPayloads::append_value(uint32_t row, Member& member, std::string& out) {
-    GRAPE_ASSIGN(const FieldValues* values, member.column.read(row));
-    if (values == nullptr || values->facts.form == ValueForm::unknown) return false;
-    // The objects around a missing value may exist.
-    if (values->size() == 0) return member.keys.size() == 1;
-    append_key_as_value(out, (*values)[0], member.column.kind(), values->facts.form);
-    return true;
-}
-
 Result<bool> ColumnPayloads::append_object(uint32_t row, std::span<Member> members, size_t depth,
                                            std::string& out) {
     auto& [keys, values] = levels_[depth];
@@ -119,9 +117,10 @@ Result<bool> ColumnPayloads::append_object(uint32_t row, std::span<Member> membe
         const size_t before = values.size();
         GRAPE_ASSIGN(const bool is_known,
                      members.front().keys.size() == depth + 1
-                         ? append_value(row, members.front(), values)
+                         ? members.front().column.append_value(row, values)
                          : append_object(row, members.first(size), depth + 1, values));
-        if (!is_known) return false;
+        // The objects around a missing value may exist.
+        if (!is_known || (values.size() == before && depth != 0)) return false;
         members = members.subspan(size);
         if (values.size() == before) continue;
         ends[count] = keys.append(key).size();

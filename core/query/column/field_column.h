@@ -18,6 +18,9 @@ class FieldColumn {
     index::field::FieldKind kind() const { return field_->type.kind; }
     // Returns null unless the index has all values of the row. Valid until the next call.
     base::Result<const index::field::FieldValues*> read(uint32_t row);
+    // Appends the row's value in binary form, or nothing if it has none. Returns false if the index
+    // cannot tell.
+    base::Result<bool> append_value(uint32_t row, std::string& out);
 
   private:
     base::Result<bool> read_source(size_t number, uint32_t row, uint64_t version);
@@ -44,9 +47,7 @@ class ColumnPayloads {
         FieldColumn column;
         std::vector<std::string> keys;  // the steps of its path
     };
-    // These two return false if an index cannot tell. The first appends nothing for a missing
-    // value. The `members` of an object have their first `depth` keys in common.
-    static base::Result<bool> append_value(uint32_t row, Member& member, std::string& out);
+    // Returns false if an index cannot tell. The `members` have their first `depth` keys in common.
     base::Result<bool> append_object(uint32_t row, std::span<Member> members, size_t depth,
                                      std::string& out);
 

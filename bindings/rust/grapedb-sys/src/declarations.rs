@@ -62,6 +62,7 @@ pub const GRAPE_JSON: u32 = 1;
 pub const GRAPE_FLATBUFFERS: u32 = 2;
 pub const GRAPE_MIXED: u32 = 3;
 pub const GRAPE_BINARY_PAYLOADS: i32 = 256;
+pub const GRAPE_COLUMNS: i32 = 512;
 pub const GRAPE_F32: u32 = 1;
 pub const GRAPE_F16: u32 = 2;
 pub const GRAPE_U8: u32 = 3;

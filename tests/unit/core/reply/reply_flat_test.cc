@@ -16,8 +16,9 @@ using payload::PointId;
 // An encoded reply. Owns the bytes that the FlatBuffers tables point into.
 class Sent {
   public:
-    explicit Sent(ReplyBody body) {
-        auto bytes = encode_reply_flatbuffers({std::move(body), 0.25});
+    explicit Sent(ReplyBody body, PointsForm form = PointsForm::json_payloads) {
+        auto bytes = encode_reply_flatbuffers({std::move(body), 0.25},
+                                              base::limits::message_bytes_max, form);
         EXPECT_TRUE(bytes.ok()) << bytes.status().to_string();
         if (bytes.ok()) bytes_ = std::move(bytes).value();
     }
@@ -55,6 +56,35 @@ TEST(EncodeReply, says_what_a_write_did) {
     EXPECT_EQ(write->durability(), fb::Durability::GROUP);
     EXPECT_TRUE(write->repeated());
     EXPECT_FALSE(write->existed());
+}
+
+void expect_columns(const ScrollReply& page) {
+    const Sent sent(page, PointsForm::columns);
+    ASSERT_NE(sent.get(), nullptr);
+    const fb::Points& points = *sent.get()->body_as_ScrollReply()->points();
+    EXPECT_TRUE(points.ids() == nullptr && points.payloads() == nullptr);
+    ASSERT_EQ(points.count(), 2u);
+    EXPECT_EQ(points.uuids()->Get(1)->high(), 3u);
+    EXPECT_EQ(points.uuids()->Get(1)->low(), 4u);
+    EXPECT_EQ(points.versions()->Get(1), 7u);
+    std::string fields;
+    for (const fb::ReplyField* each : *points.fields()) {
+        fields += each->name()->str() + ":";
+        for (uint32_t i = 0; i < each->points()->size(); ++i)
+            fields += base::cat(each->points()->Get(i), "-", each->ends()->Get(i), ",");
+        fields.append(each->values()->begin(), each->values()->end());
+    }
+    EXPECT_EQ(fields, "a:1-2,\3zb:0-3,1-4,\3xy\2");
+}
+
+TEST(EncodeReply, gives_the_same_columns_for_points_and_for_columns) {
+    const PointId first = PointId::uuid_of_halves(1, 2), second = PointId::uuid_of_halves(3, 4);
+    ScrollReply points, columns;
+    points.points = {point(first, R"({"b": "xy"})"), point(second, R"({"a": "z", "b": true})")};
+    expect_columns(points);
+    columns.columns = {
+        {first, second}, {7, 7}, {{"a", {1}, {2}, "\3z"}, {"b", {0, 1}, {3, 4}, "\3xy\2"}}};
+    expect_columns(columns);
 }
 
 TEST(EncodeReply, gives_numbers_as_one_array) {
