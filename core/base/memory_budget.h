@@ -94,9 +94,10 @@ class MemoryHold {
         bytes_ += bytes;
         return {};
     }
-    void release() noexcept {
-        if (budget_ != nullptr && bytes_ != 0) budget_->give_back(bytes_);
-        bytes_ = 0;
+    // Gives back all but `kept_bytes`.
+    void release(uint64_t kept_bytes = 0) noexcept {
+        if (bytes_ <= kept_bytes) return;
+        budget_->give_back(std::exchange(bytes_, kept_bytes) - kept_bytes);
     }
     uint64_t bytes() const { return bytes_; }
 

@@ -89,11 +89,16 @@ Result<std::optional<reply::PointColumns>> read_columns(const snapshot::Services
     std::optional<ColumnsByKey> columns = columns_of(list);
     if (!columns) return none;
     ColumnsReader reader(services, list);
+    const reply::ReplyMemory memory = list.reader.memory();
+    const uint64_t held_bytes = memory == nullptr ? 0 : memory->bytes();
     reply::PointColumns out;
     for (auto& [key, column] : *columns) {
         reply::ReplyField field{.name = key};
         GRAPE_ASSIGN(const bool is_known, reader.read_field(column, field));
-        if (!is_known) return none;
+        if (!is_known) {
+            if (memory != nullptr) memory->release(held_bytes);
+            return none;
+        }
         if (!field.points.empty()) out.fields.push_back(std::move(field));
     }
     GRAPE_TRY(reader.read_ids(out));

@@ -32,6 +32,17 @@ TEST(MemoryHold, gives_back_what_it_has_when_it_goes) {
     EXPECT_EQ(budget.used(), 0u);
 }
 
+TEST(MemoryHold, gives_back_a_part) {
+    MemoryBudget budget(100);
+    MemoryHold hold(budget);
+    ASSERT_TRUE(hold.grow(70, "test").ok());
+    for (const uint64_t kept : {30u, 50u}) {
+        hold.release(kept);
+        EXPECT_EQ(hold.bytes(), 30u);
+        EXPECT_EQ(budget.used(), 30u);
+    }
+}
+
 TEST(MemoryHold, names_what_does_not_fit_and_the_limit) {
     MemoryBudget budget(100);
     MemoryHold small(budget, 50);
