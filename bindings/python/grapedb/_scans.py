@@ -120,7 +120,7 @@ def _order_of_distinct(ranks: npt.NDArray[np.uint64]) -> Positions | None:
     keys.sort()
     if (keys[1:] ^ keys[:-1]).min(initial=2**64 - 1) > low:
         keys &= low
-        return keys.astype(np.intp)
+        return np.array(keys, np.intp)
     order = np.argsort(ranks)
     return order if np.diff(ranks[order]).all() else None
 
@@ -146,9 +146,10 @@ def _taken(column: Any, order: Positions) -> Any:
     if column.type != arrow.string() or column.null_count:
         return column.take(order)
     assert column.offset == 0
-    buffers = [arrow.allocate_buffer(each.size) for each in column.buffers()[1:]]  # No position comes twice.
-    take_texts(*column.buffers()[1:], order, *buffers)
-    return arrow.Array.from_buffers(column.type, len(order), [None, *buffers])
+    _, ends, texts = column.buffers()
+    new_ends, new_texts = arrow.allocate_buffer(ends.size), arrow.allocate_buffer(texts.size)  # No row comes twice.
+    take_texts(ends, texts, order, new_ends, new_texts)
+    return arrow.Array.from_buffers(column.type, len(order), [None, new_ends, new_texts])
 
 
 def _sorted_keys(pages: list[Page], order: Positions) -> list[Key]:

@@ -38,9 +38,19 @@ Ref bytes_of(const Items& items) {
                                          static_cast<Py_ssize_t>(std::span(items).size_bytes())));
 }
 
+// Large buffers are written in place. It has no object if an exception was raised.
+struct TextBuffer {
+    explicit TextBuffer(size_t size)
+        : object(PyBytes_FromStringAndSize(nullptr, static_cast<Py_ssize_t>(size))) {}
+    const Ref object;
+};
+
+Ref bytes_of(const TextBuffer& buffer) {
+    return Ref::borrow(buffer.object.get());
+}
+
 // Returns the name of a type of Arrow with its buffers, the first of which marks the valid rows.
-template <typename... Items>
-Ref make_buffers(const char* type, const std::vector<Items>&... buffers) {
+Ref make_buffers(const char* type, const auto&... buffers) {
     const Ref parts[] = {bytes_of(buffers)...};
     const auto part = [&parts](size_t i) { return Ref(Py_XNewRef(parts[i].get())); };
     const Ref list = make_list(std::size(parts), part);
@@ -67,12 +77,13 @@ uint8_t common_family(const Cells& cells) {
 }
 
 Ref make_texts(const Cells& cells, const std::vector<uint8_t>& valid, uint32_t count) {
-    std::vector<int32_t> ends(size_t{count} + 1);                     // a reply has less than 2 GiB
-    std::vector<char> bytes(cells.bytes.size() - cells.rows.size());  // without the tags
-    char* next = bytes.data();
+    std::vector<int32_t> ends(size_t{count} + 1);                    // a reply has less than 2 GiB
+    const TextBuffer bytes(cells.bytes.size() - cells.rows.size());  // without the tags
+    if (!bytes.object) return {};
+    char *const first = PyBytes_AsString(bytes.object.get()), *next = first;
     for (size_t i = 0; i < cells.rows.size(); ++i) {
         next = std::ranges::copy(cells[i].substr(1), next).out;
-        ends[cells.rows[i] + 1] = static_cast<int32_t>(next - bytes.data());
+        ends[cells.rows[i] + 1] = static_cast<int32_t>(next - first);
     }
     for (size_t i = 1; i < ends.size(); ++i) ends[i] = std::max(ends[i], ends[i - 1]);
     return make_buffers("string", valid, ends, bytes);
@@ -131,10 +142,13 @@ Ref make_ids(const fb::Points& points, bool wants_buffers) {
                             std::vector<uint64_t>(numbers->begin(), numbers->end()));
     if (wants_buffers && points.uuids() != nullptr) {
         std::vector<int32_t> ends(size_t{count} + 1);
-        std::vector<std::array<char, 36>> texts(count);
+        const TextBuffer texts(count * sizeof(uuid_text({})));
+        if (!texts.object) return {};
+        char* next = PyBytes_AsString(texts.object.get());
         for (uint32_t i = 0; i < count; ++i) {
-            texts[i] = uuid_text(*points.uuids()->Get(i));
-            ends[i + 1] = ends[i] + static_cast<int32_t>(texts[i].size());
+            const auto text = uuid_text(*points.uuids()->Get(i));
+            next = std::ranges::copy(text, next).out;
+            ends[i + 1] = ends[i] + static_cast<int32_t>(text.size());
         }
         return make_buffers("string", valid, ends, texts);
     }
