@@ -1,23 +1,28 @@
 """Gives the whole decimals of a column one type. A number of more than 64 bits makes them text, but the library
-sees only its batch. So a table that can be read twice is searched for such numbers first.
+sees only its batch. So a table is searched for such numbers first. A query must not run twice, because its source
+may be a pipe, so only its first batches are searched, and kept meanwhile.
 
 A *leaf* is a column, or a place in a nested column, whose type can hold such numbers.
 """
 
 from __future__ import annotations
 
+import collections
 import decimal
+import itertools
 import math
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 import numpy as np
 
 from ._frames import need
 
+#: How much of the result of a query is kept in memory for that.
+AHEAD_BYTES = 128 << 20
 _DIGITS_OF_64_BITS = 18
 _LEAST, _MOST = -2**63, 2**64 - 1
-Leaf = tuple[int, ...]  # in Arrow: the position in each struct or map on the way
+Leaf = tuple[int, ...]  # the position in each struct or map on the way
 
 
 def is_short(value: decimal.Decimal) -> bool:
@@ -57,34 +62,64 @@ def _is_huge(*numbers: Any) -> bool:
     return any(each is not None and not _LEAST <= each <= _MOST for each in numbers)
 
 
-def _has_leaf(kind: Any) -> bool:
+def has_leaf(kind: Any) -> bool:
+    """Takes a type or a schema of Arrow."""
+    if hasattr(kind, "mode") or hasattr(kind, "storage_type"):  # a union or an extension
+        return False
     if hasattr(kind, "scale"):
         return bool(kind.scale <= 0 and kind.precision - kind.scale > _DIGITS_OF_64_BITS)
     if hasattr(kind, "value_type"):
-        return _has_leaf(kind.value_type)
-    return any(_has_leaf(kind.field(i).type) for i in range(kind.num_fields))
+        return has_leaf(kind.value_type)
+    fields = kind if hasattr(kind, "types") else map(kind.field, range(kind.num_fields))
+    return any(has_leaf(each.type) for each in fields)
 
 
-def _with_leaves(array: Any, change: Callable[[Leaf, Any], Any], leaf: Leaf = ()) -> Any:
-    """Returns an array of Arrow in which `change` has replaced the values of each leaf."""
+def _as_lists(array: Any) -> Any:
+    arrow = need("pyarrow")
+    return array.view(arrow.list_(array.type.field(0))) if arrow.types.is_map(array.type) else array
+
+
+def _huge_leaves(array: Any) -> set[Leaf]:
+    types, kind = need("pyarrow").types, array.type
+    if not has_leaf(kind):
+        return set()
+    if hasattr(array, "chunks"):
+        return {leaf for each in array.chunks for leaf in _huge_leaves(each)}
+    if types.is_decimal(kind):
+        return {()} if _is_huge(*need("pyarrow.compute").min_max(array).as_py().values()) else set()
+    if types.is_struct(kind):
+        return {(i, *leaf) for i in range(kind.num_fields) for leaf in _huge_leaves(array.field(i))}
+    if types.is_dictionary(kind):
+        return _huge_leaves(array.dictionary_decode() if types.is_decimal(kind.value_type) else array.dictionary)
+    if types.is_run_end_encoded(kind):
+        return _huge_leaves(array.values.slice(array.find_physical_offset(), array.find_physical_length()))
+    return _huge_leaves(_as_lists(array).flatten())
+
+
+def _within(leaves: set[Leaf], position: int) -> set[Leaf]:
+    return {each[1:] for each in leaves if each[0] == position}
+
+
+def _texts_at(array: Any, leaves: set[Leaf]) -> Any:
     arrow, kind = need("pyarrow"), array.type
-    if not _has_leaf(kind) or isinstance(kind, arrow.BaseExtensionType):
+    if not leaves:
         return array
-    if isinstance(array, arrow.ChunkedArray):
-        chunks = [_with_leaves(each, change) for each in array.chunks]
-        return arrow.chunked_array(chunks) if chunks else array
+    if hasattr(array, "chunks"):
+        return arrow.chunked_array([_texts_at(each, leaves) for each in array.chunks or [arrow.nulls(0, kind)]])
     if arrow.types.is_decimal(kind):
-        return change(leaf, array)
-    if arrow.types.is_dictionary(kind):
-        return _with_leaves(array.dictionary_decode(), change, leaf)
-    if arrow.types.is_run_end_encoded(kind):
-        return _with_leaves(need("pyarrow.compute").run_end_decode(array), change, leaf)
+        return array.cast(arrow.decimal256(76, 0)).cast("string")  # A negative scale would give an exponent.
     if arrow.types.is_struct(kind):
-        parts = [_with_leaves(each, change, (*leaf, i)) for i, each in enumerate(array.flatten())]
-        return arrow.StructArray.from_arrays(parts, [each.name for each in kind], mask=array.is_null())
-    lists = array.view(arrow.list_(kind.field(0))) if arrow.types.is_map(kind) else array
+        parts = [_texts_at(array.field(i), _within(leaves, i)) for i in range(kind.num_fields)]
+        fields = [field.with_type(part.type) for field, part in zip(kind, parts, strict=True)]
+        return arrow.StructArray.from_arrays(parts, fields=fields, mask=array.is_null())
+    if arrow.types.is_dictionary(kind):
+        return arrow.DictionaryArray.from_arrays(array.indices, _texts_at(array.dictionary, leaves))
+    if arrow.types.is_run_end_encoded(kind):
+        whole = arrow.RunEndEncodedArray.from_arrays(array.run_ends, _texts_at(array.values, leaves))
+        return whole.slice(array.offset, len(array))
+    lists = _as_lists(array)
     ends = np.append(0, np.cumsum(lists.value_lengths().fill_null(0), dtype=np.int64))
-    items = _with_leaves(lists.flatten(), change, leaf)
+    items = _texts_at(lists.flatten(), leaves)
     if arrow.types.is_map(kind):
         return arrow.MapArray.from_arrays(arrow.array(ends, "int32"), *items.flatten(), mask=array.is_null())
     return arrow.LargeListArray.from_arrays(ends, items, mask=array.is_null())
@@ -93,34 +128,36 @@ def _with_leaves(array: Any, change: Callable[[Leaf, Any], Any], leaf: Leaf = ()
 def huge_columns(schema: Any, scan: Callable[[list[str]], Iterable[Any]], id_column: str | None = None
                  ) -> dict[str, set[Leaf]]:
     """Returns the leaves of Arrow's columns in which any number has more than 64 bits."""
-    names = [each.name for each in schema
-             if each.name != id_column and schema.names.count(each.name) == 1 and _has_leaf(each.type)]
-    found: dict[str, set[Leaf]] = {}
-
-    def look_at(name: str, column: Any) -> None:
-        def note(leaf: Leaf, values: Any) -> Any:
-            if _is_huge(*need("pyarrow.compute").min_max(values).as_py().values()):
-                found.setdefault(name, set()).add(leaf)
-            return values
-
-        _with_leaves(column, note)
-
-    for batch in scan(names) if names else ():
-        for name in names:
-            look_at(name, batch[name])
-    return found
+    found: dict[str, set[Leaf]] = {each.name: set() for each in schema if has_leaf(each.type)
+                                   and each.name != id_column and schema.names.count(each.name) == 1}
+    for batch in scan(list(found)) if found else ():
+        for name, leaves in found.items():
+            leaves.update(_huge_leaves(batch[name]))
+    return {name: leaves for name, leaves in found.items() if leaves}
 
 
 def with_texts(batch: Any, huge: Mapping[str, set[Leaf]]) -> Any:
     """Converts the leaves that `huge_columns()` has found, in a table or a batch."""
-    def converted(name: str) -> Any:
-        whole = need("pyarrow").decimal256(76, 0)  # A negative scale would give an exponent.
-        return _with_leaves(batch[name], lambda leaf, values: (
-            values.cast(whole).cast("string") if leaf in huge[name] else values))
-
-    for name in huge:
-        batch = batch.set_column(batch.schema.get_field_index(name), name, converted(name))
+    for name, leaves in huge.items():
+        batch = batch.set_column(batch.schema.get_field_index(name), name, _texts_at(batch[name], leaves))
     return batch
+
+
+def _read_ahead(batches: Iterable[Any], size_of: Callable[[Any], int]) -> tuple[Sequence[Any], Iterator[Any]]:
+    """Returns the first batches, and an iterator of all, which removes them from there."""
+    first: collections.deque[Any] = collections.deque()
+    rest, size = itertools.chain(batches), 0  # A chain does not ask its source again after the end.
+    while size < AHEAD_BYTES and (batch := next(rest, None)) is not None:
+        first.append(batch)
+        size += size_of(batch)
+    return first, itertools.chain((first.popleft() for _ in range(len(first))), rest)
+
+
+def for_arrow_query(schema: Any, batches: Iterable[Any], id_column: str) -> Iterator[Any]:
+    first, every = _read_ahead(batches, lambda each: each.get_total_buffer_size())
+    huge = huge_columns(schema, lambda _: first, id_column)
+    empty = [] if first else [need("pyarrow").Table.from_batches([], schema)]  # Its columns are checked too.
+    return (with_texts(each, huge) for each in empty or every)
 
 
 def _pandas_texts(column: Any, has_batches: bool) -> Any:
@@ -145,71 +182,38 @@ def for_pandas(frame: Any, id_column: str, has_batches: bool) -> Any:
     return frame
 
 
-def _polars_type(kind: Any, values: Any, is_text: Callable[[Any], object]) -> Any:
-    """Returns the type with text for some leaves. `is_text` gets an expression for the values of each."""
-    polars = need("polars")
-    if isinstance(kind, polars.Struct):
-        return polars.Struct({each.name: _polars_type(each.dtype, values.struct.field(each.name), is_text)
-                              for each in kind.fields})
-    if isinstance(kind, (polars.List, polars.Array)):
-        inner = _polars_type(kind.inner, values.explode(), is_text)
-        return polars.List(inner) if isinstance(kind, polars.List) else polars.Array(inner, kind.size)
+def has_polars_leaf(kind: Any) -> bool:
+    if hasattr(kind, "fields"):
+        return any(has_polars_leaf(each.dtype) for each in kind.fields)
+    if hasattr(kind, "inner"):
+        return has_polars_leaf(kind.inner)
     is_decimal = getattr(kind, "scale", 1) == 0 and (kind.precision or math.inf) > _DIGITS_OF_64_BITS
-    return polars.String if (is_decimal or str(kind).endswith("Int128")) and is_text(values) else kind
+    return is_decimal or str(kind).endswith("Int128")
 
 
-def for_polars(frame: Any, id_column: str) -> Any:
-    """Also takes a LazyFrame, unless it reads from Python code, which may give its rows only once."""
-    polars, query, schema = need("polars"), frame.lazy(), frame.collect_schema()
-
-    def types(is_text: Callable[[Any], object]) -> dict[str, Any]:
-        return {name: _polars_type(kind, polars.nth(i), is_text)
-                for i, (name, kind) in enumerate(schema.items()) if name != id_column}
-
-    leaves: list[Any] = []
-    types(leaves.append)
-    if not leaves or "PYTHON" in query.explain(optimized=False):
-        return frame
-    limits = query.select(polars.struct(least=each.min(), most=each.max()).alias(str(i))
-                          for i, each in enumerate(leaves)).collect().row(0)
-    answers = (_is_huge(*each.values()) for each in limits)
-    return frame.cast({name: kind for name, kind in types(lambda _: next(answers)).items() if kind != schema[name]})
+def _polars_type(kind: Any, parts: list[Any]) -> Any:
+    """Returns the type of these series, with text for each leaf that has a huge number."""
+    if not has_polars_leaf(kind):
+        return kind
+    parts = [each.alias("part") for each in parts]  # Some names select several columns.
+    if hasattr(kind, "fields"):
+        frames = [each.struct.unnest() for each in parts]
+        return type(kind)({field.name: _polars_type(field.dtype, [each.to_series(i) for each in frames])
+                           for i, field in enumerate(kind.fields)})
+    if hasattr(kind, "inner"):
+        inner = _polars_type(kind.inner, [each.explode() for each in parts])
+        return type(kind)(inner, kind.size) if hasattr(kind, "size") else type(kind)(inner)
+    polars = need("polars")  # Other packages do not know its types for 128 bits.
+    return polars.String if any(_is_huge(each.min(), each.max()) for each in parts) else polars.Decimal(38, 0)
 
 
-def _quoted(name: str) -> str:
-    return '"' + name.replace('"', '""') + '"'
-
-
-def _duckdb_type(kind: Any, value: str, around: Callable[[str], str], is_text: Callable[[str], object]) -> str:
-    """As `_polars_type()`, but `is_text` gets a condition for the rows with a huge number. `around` turns a
-    condition for the expression `value` into one for rows."""
-    parts = dict(kind.children) if kind.id in ("struct", "list", "array", "map", "decimal") else {}
-    if kind.id == "struct" and all(parts):
-        types = [f"{_quoted(name)} {_duckdb_type(each, f'({value}).{_quoted(name)}', around, is_text)}"
-                 for name, each in parts.items()]
-        return f"STRUCT({', '.join(types)})"
-    if kind.id in ("list", "array", "map"):
-        items, item = f"map_values({value})" if kind.id == "map" else value, f"item_{len(value)}_{len(around(''))}"
-        inner = _duckdb_type(parts.get("value", parts.get("child")), item,
-                             lambda test: around(f"list_bool_or([{test} FOR {item} IN {items}])"), is_text)
-        return f"MAP({parts['key']}, {inner})" if kind.id == "map" else f"{inner}[{parts.get('size', '')}]"
-    is_leaf = kind.id.endswith("hugeint") or (parts.get("scale") == 0 and parts["precision"] > _DIGITS_OF_64_BITS)
-    least = 0 if kind.id == "uhugeint" else _LEAST
-    return "VARCHAR" if is_leaf and is_text(around(f"{value} NOT BETWEEN {least} AND {_MOST}")) else str(kind)
-
-
-def for_duckdb(relation: Any, id_column: str) -> Any:
-    """Leaves a query of Arrow's data as it is, because that may give its rows only once."""
-    def types(is_text: Callable[[str], object]) -> list[str]:
-        return [_duckdb_type(kind, f"#{i + 1}", str, is_text) if name != id_column else ""
-                for i, (name, kind) in enumerate(zip(relation.columns, relation.types, strict=True))]
-
-    leaves: list[str] = []
-    before = types(leaves.append)
-    if not leaves or "ARROW_SCAN" in relation.explain():
-        return relation
-    answers = iter(relation.aggregate(", ".join(f"bool_or({each})" for each in leaves)).fetchall()[0])
-    after = types(lambda _: next(answers))
-    columns = [f"#{i + 1}{'' if old == new else f'::{new}'} AS {_quoted(name)}"
-               for i, (name, old, new) in enumerate(zip(relation.columns, before, after, strict=True))]
-    return relation if before == after else relation.project(", ".join(columns))
+def for_polars(frames: Iterator[Any], id_column: str) -> Iterator[Any]:
+    first, every = _read_ahead(frames, lambda each: each.estimated_size())
+    kinds = [kind if name == id_column else _polars_type(kind, [each.to_series(i) for each in first])
+             for i, (name, kind) in enumerate(first[0].schema.items() if first else ())]
+    for frame in every:
+        out = frame.clone()
+        for i, (old, new) in enumerate(zip(frame.dtypes, kinds, strict=True)):
+            if old != new:
+                out.replace_column(i, frame.to_series(i).cast(new))
+        yield out

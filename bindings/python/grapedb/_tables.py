@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterable, Iterator, Mapping
+from importlib.util import find_spec
 from types import SimpleNamespace
 from typing import Any
 
@@ -60,22 +62,33 @@ def parts(table: Any, no_table: str = _NO_TABLE) -> Iterator[Any]:
 
 
 def with_one_type(table: Any, id_column: str) -> Any:
-    """Returns the table with one type for the whole decimals of all batches, if it can be read twice."""
-    package = package_of(table)
+    """Returns the table, or its parts, with one type for the whole decimals of all batches. Streams stay as they
+    are, because their next batch may take any time."""
+    package = package_of(table).lstrip("_")
     if package == "pandas" and hasattr(table, "columns"):
         return decimals.for_pandas(table, id_column, len(table) > ROWS)
     if package == "polars" and hasattr(table, "collect_schema"):
-        return decimals.for_polars(table, id_column)
-    if package.lstrip("_") == "duckdb" and hasattr(table, "aggregate"):
-        return decimals.for_duckdb(table, id_column)
-    if package == "pyarrow" and hasattr(table, "append_column"):
+        has_leaf = any(map(decimals.has_polars_leaf, table.collect_schema().dtypes()))
+        return decimals.for_polars(parts(table), id_column) if has_leaf else table
+    if package == "duckdb" and re.search(r"HUGEINT|DECIMAL\(\d\d,0\)", str(getattr(table, "types", ""))):
+        if find_spec("pyarrow") is None:
+            return table
+        reader = need("pyarrow").RecordBatchReader.from_stream(table)
+        return decimals.for_arrow_query(reader.schema, reader, id_column)
+    return _with_one_arrow_type(table, id_column) if package == "pyarrow" else table
+
+
+def _with_one_arrow_type(table: Any, id_column: str) -> Any:
+    if hasattr(table, "append_column"):
         return decimals.with_texts(table, decimals.huge_columns(table.schema, lambda _: [table], id_column))
-    if package == "pyarrow" and hasattr(table, "iter_batches"):
+    if hasattr(table, "iter_batches"):
         huge = decimals.huge_columns(table.schema_arrow, lambda names: table.iter_batches(columns=names), id_column)
-    elif package == "pyarrow" and hasattr(table, "get_fragments") and hasattr(table, "files"):  # a dataset
+    elif not hasattr(table, "get_fragments") or not decimals.has_leaf(table.schema):  # Datasets have fragments.
+        return table
+    elif hasattr(table, "files"):
         huge = decimals.huge_columns(table.schema, lambda names: table.to_batches(columns=names), id_column)
     else:
-        return table
+        return decimals.for_arrow_query(table.schema, table.to_batches(), id_column)
     return (decimals.with_texts(each, huge).replace_schema_metadata() for each in parts(table)) if huge else table
 
 
