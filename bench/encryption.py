@@ -41,7 +41,8 @@ def measure(path, key, vectors, payloads, queries):
         words = db.create_collection("words", dim=vectors.shape[1])
         found = {"imported points/s": per_second(len(vectors), load)}
         words.optimize()
-    store_bytes = sum(file.stat().st_size for file in pathlib.Path(path, "store").iterdir())
+    files = [*pathlib.Path(path, "store").iterdir(), *pathlib.Path(path, "files").glob("*.pay")]
+    store_bytes = sum(file.stat().st_size for file in files)
     found["payloads, % of JSON"] = 100 * store_bytes / len(json.dumps(payloads, separators=(",", ":")))
     with grapedb.open(path, key=key, warm_up=True) as db:
         words = db.collection("words")
