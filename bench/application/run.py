@@ -44,6 +44,15 @@ def megabytes(folder: Path, pattern: str = "*") -> float:
     return sum(each.stat().st_size for each in folder.rglob(pattern) if each.is_file()) / 1e6
 
 
+def warm_up(grape: Grape, others: Specialists, data: Passages) -> None:
+    """A large collection needs more requests to load its pages and hints than `microseconds()` sends."""
+    for number in WARM_UP_QUERIES:
+        grape.points.search(data.queries[number], 100)
+    for number in range(len(data.queries), len(data.queries) + data.count // 400):
+        grape.points.get_many(data.ten_ids(number))
+        others.get(data.ten_ids(number))
+
+
 def measure_parts(grape: Grape, others: Specialists, data: Passages) -> None:
     points = grape.points
 
@@ -140,6 +149,7 @@ def main() -> None:
         others, grape = Specialists(folder / "specialists", data), Grape(folder / "grape", data)
         if args.changed:
             change_a_tenth(grape, data)
+        warm_up(grape, others, data)
         measure_parts(grape, others, data)
         indexes, text = megabytes(folder / "grape", "*.fld"), megabytes(others.text_folder)
         print(f"| MB of payload indexes | {indexes:.0f} | tantivy | {text:.0f} | {indexes / text:.2f} |\n")
