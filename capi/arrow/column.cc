@@ -151,7 +151,7 @@ Result<Column> Column::open(const ArrowSchema* schema, const ArrowArray* array, 
     return out;
 }
 
-// It takes the way of write_value(), because the children of a slice also have other values.
+// Visits what write_value() would write. The children of a slice also have values outside it.
 void Column::look_for_huge_integers(int64_t row) {
     if (!has_whole_decimals_ || are_decimals_texts_ || kind_ == Kind::other || is_null(row)) return;
     if (schema_->dictionary != nullptr) return children_[0].look_for_huge_integers(integer(row));

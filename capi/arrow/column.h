@@ -83,7 +83,7 @@ class Column {
     int64_t width_ = 0;      // the bytes of a value or an offset
     int64_t parameter_ = 0;  // the size of a list, the scale of a decimal, or units per second
     bool has_zone_ = false, is_json_ = false;
-    bool has_whole_decimals_ = false;  // or a child has
+    bool has_whole_decimals_ = false;  // in this column or in a child
     bool are_decimals_texts_ = false;
     std::vector<Column> children_;  // or the values of a dictionary
 };

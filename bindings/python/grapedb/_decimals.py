@@ -18,7 +18,7 @@ import numpy as np
 
 from ._frames import need
 
-#: How much of the result of a query is kept in memory for that.
+#: How much of the result of a query is kept in memory while it is searched for huge numbers.
 AHEAD_BYTES = 128 << 20
 _DIGITS_OF_64_BITS = 18
 _LEAST, _MOST = -2**63, 2**64 - 1

@@ -38,7 +38,7 @@ Ref bytes_of(const Items& items) {
                                          static_cast<Py_ssize_t>(std::span(items).size_bytes())));
 }
 
-// Large buffers are written in place. It has no object if an exception was raised.
+// A Python bytes object that is filled in place. `object` is empty if an exception was raised.
 struct TextBuffer {
     explicit TextBuffer(size_t size)
         : object(PyBytes_FromStringAndSize(nullptr, static_cast<Py_ssize_t>(size))) {}

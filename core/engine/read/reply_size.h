@@ -17,7 +17,7 @@ class ReplySize {
 
     // Estimates the memory for a point in the reply struct and in its encoded form.
     static uint64_t bytes_of(const reply::ReplyPoint& point);
-    // The same for so many bytes of payloads.
+    // Estimates that memory for payload values with so many bytes.
     static uint64_t bytes_of_values(uint64_t bytes);
     // Adds the next part. Returns Code::limit if the reply is too large.
     base::Status add(uint64_t bytes);

@@ -39,7 +39,7 @@ struct PartSpan {
 
 class FieldSection {
   public:
-    // These are valid while both the section and they themselves exist.
+    // The bytes of a Held struct are valid while both the section and the struct exist.
     struct HeldBytes {
         const uint8_t* data = nullptr;
         storage::BlobView view;  // empty if the bytes are in memory anyway
