@@ -21,7 +21,7 @@ endif
 
 make_async = files('make_async.py')
 native_sources = files('native/arrow.cc', 'native/blobs.cc', 'native/buffer.cc', 'native/database.cc',
-  'native/module.cc', 'native/payload.cc', 'native/points.cc', 'native/search.cc', 'native/table.cc')
+  'native/json.cc', 'native/module.cc', 'native/payload.cc', 'native/points.cc', 'native/search.cc', 'native/table.cc')
 install_data('grapedb_command.py', install_dir: python.get_install_dir(), install_tag: 'python-runtime')
 package_parent = meson.current_build_dir()
 subdir('grapedb')

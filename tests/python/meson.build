@@ -17,7 +17,8 @@ foreach name : ['aio_test.py', 'arguments_test.py', 'batches_test.py', 'paging_t
                 'calls_test.py', 'datatypes_test.py', 'searches_test.py', 'values_test.py', 'zero_vectors_test.py',
                 'host_test.py', 'places_test.py', 'guest_test.py', 'shortage_test.py', 'stop_test.py',
                 'expired_test.py', 'mishaps_test.py', 'columns_test.py', 'awaited_test.py',
-                'payloads_test.py', 'numbers_test.py', 'scans_test.py', 'undoing_test.py', 'decimals_test.py']
+                'payloads_test.py', 'numbers_test.py', 'scans_test.py', 'undoing_test.py', 'decimals_test.py',
+                'json_test.py']
   test('python_' + name.split('_')[0], from_path, args: ['pytest', files(name)],
     env: {'GRAPE_PACKAGE': package_parent / 'grapedb', 'GRAPE_UPSERT_MEMORY': upsert_memory.full_path()},
     depends: [package_lib, package_module, package_program, package_files, upsert_memory],

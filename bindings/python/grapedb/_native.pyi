@@ -107,6 +107,10 @@ def read_arrays(reply: Buffer, /) -> tuple[bytes, bytes, list[int | str], bytes]
     """Returns for a batch of searches: the number of hits of each (uint64); the ids of all hits, as uint64
     if they are numbers and otherwise as the list; and their scores (float32)."""
 
+def plain_json(value: object, convert: Callable[[object], object], /) -> bytes | None:
+    """Returns what `json.dumps()` prints without spaces, as UTF-8. `convert` is its `default`. Returns None for
+    what is rare: subclasses, keys that are not strings, huge numbers, deep nesting, and all that JSON cannot hold."""
+
 def encode_get(ids: Any, collection: str, transaction: int | None, payload: object, vectors: object, /) -> bytes | None:
     """Returns the request `get_points` as FlatBuffers, or None if an argument does not have the plainest type."""
 

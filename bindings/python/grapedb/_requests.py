@@ -19,6 +19,7 @@ import numpy.typing as npt
 
 from ._arguments import as_list
 from ._decimals import decimal_number, is_short
+from ._native import plain_json
 from ._tables import is_table, package_of, plain_column
 from ._types import Distance, PayloadSelection, PointId, PointIds, VectorParams, Vectors, VectorSelection
 from .errors import InvalidError
@@ -112,8 +113,8 @@ def _without_nan(value: Any, is_payload: bool) -> Any:
 
 
 def _json(value: object, convert: Callable[[object], object]) -> bytes:
-    return json.dumps(value, default=convert, ensure_ascii=False, allow_nan=False,
-                      separators=(",", ":")).encode()
+    return plain_json(value, convert) or json.dumps(value, default=convert, ensure_ascii=False, allow_nan=False,
+                                                    separators=(",", ":")).encode()
 
 
 def _plain(value: object) -> object:

@@ -4,6 +4,7 @@
 #include "bindings/python/native/arrow.h"
 #include "bindings/python/native/buffer.h"
 #include "bindings/python/native/database.h"
+#include "bindings/python/native/json.h"
 #include "bindings/python/native/points.h"
 #include "bindings/python/native/search.h"
 #include "bindings/python/native/table.h"
@@ -95,6 +96,8 @@ PyMethodDef functions[] = {
     {"read_page_as_buffers", read_reply<read_page_as_buffers>, METH_O, nullptr},
     {"take_texts", take_texts, METH_VARARGS, nullptr},
     {"read_arrays", read_reply<read_arrays>, METH_O, nullptr},
+    {"plain_json", reinterpret_cast<PyCFunction>(reinterpret_cast<void (*)()>(plain_json)),
+     METH_FASTCALL, nullptr},
     {"encode_get", reinterpret_cast<PyCFunction>(reinterpret_cast<void (*)()>(encode_get)),
      METH_FASTCALL, nullptr},
     {"encode_groups", reinterpret_cast<PyCFunction>(reinterpret_cast<void (*)()>(encode_groups)),
