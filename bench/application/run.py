@@ -11,13 +11,14 @@ import tempfile
 import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
+from typing import Any
 
 os.environ["OMP_NUM_THREADS"] = os.environ["OPENBLAS_NUM_THREADS"] = "1"
 
 from grapedb import Field
 
 from databases import LEVELS, PEERS, Database, Grape
-from passages import Passages
+from passages import GROUPS, TOPICS, Passages
 from specialists import Specialists
 
 ROUNDS = 5
@@ -83,6 +84,35 @@ def measure_parts(grape: Grape, others: Specialists, data: Passages) -> None:
     for name, calls, own, peer_name, peer in rows:
         own_us, peer_us = microseconds([own, peer], calls)
         print(f"| {name} | {own_us:,.0f} | {peer_name} | {peer_us:,.0f} | {own_us / peer_us:.2f} |", flush=True)
+
+
+def measure_filters(grape: Grape, data: Passages) -> None:
+    """Each query has another filter, so that no cache knows its rows. A topic is a region of the vectors."""
+    def groups(number: int, count: int) -> Any:
+        return Field("group").isin([f"g{(number * 37 + i * 19) % GROUPS}" for i in range(count)])
+
+    def recent(number: int, share: float) -> Any:
+        return Field("time") >= data.since(number, share)
+
+    filters: dict[str, Callable[[int], Any]] = {
+        "one keyword, 0.1 %": lambda i: Field("group") == f"g{i % GROUPS}",
+        "keywords and range, 1.5 %": lambda i: groups(i, 50) & recent(i, 0.3),
+        "range, 2 %": lambda i: recent(i, 0.02),
+        "any of 50 keywords, 5 %": lambda i: groups(i, 50),
+        "range, 10 %": lambda i: recent(i, 0.1),
+        "one topic, 10 %": lambda i: Field("topic") == i % TOPICS,
+        "range, 30 %": lambda i: recent(i, 0.3),
+    }
+
+    def found(number: int, where: Any = None, exact: bool = False) -> set[object]:
+        return {each.id for each in grape.points.search(data.queries[number], filter=where, exact=exact, payload=False)}
+
+    print("| filter | µs | no filter, µs | ratio | recall |\n|---|---:|---:|---:|---:|")
+    for name, make in filters.items():
+        made = {i: make(i) for i in range(len(data.queries))}
+        own_us, bare_us = microseconds([lambda i, made=made: found(i, made[i]), found], 100)  # type: ignore[misc]
+        recall = statistics.mean(len(found(i, made[i]) & found(i, made[i], True)) / 10 for i in RECALL_QUERIES)
+        print(f"| {name} | {own_us:,.0f} | {bare_us:,.0f} | {own_us / bare_us:.2f} | {recall:.3f} |", flush=True)
 
 
 def choose_levels(databases: dict[str, Database], data: Passages, share: float | None) -> list[int]:
@@ -153,6 +183,7 @@ def main() -> None:
         measure_parts(grape, others, data)
         indexes, text = megabytes(folder / "grape", "*.fld"), megabytes(others.text_folder)
         print(f"| MB of payload indexes | {indexes:.0f} | tantivy | {text:.0f} | {indexes / text:.2f} |\n")
+        measure_filters(grape, data)
         if args.peers:
             peers = {name: PEERS[name](folder / name, data) for name in args.peers}
             measure_requests({"grape": grape, **peers}, data)
