@@ -31,10 +31,10 @@ Status CreateCollection::run(shared::Runner& runner) const {
     GRAPE_TRY(set_collection(name, "name", request.collection));
     GRAPE_TRY(request::check_new_collection_name(request.collection, "name"));
     GRAPE_TRY(request::check_dim(dim, "dim"));
-    if (distance < GRAPE_COSINE || distance > GRAPE_MANHATTAN) {
+    if (distance < GRAPE_COSINE || distance > GRAPE_HAMMING) {
         return Status::make_invalid("distance: ", distance,
                                     " is not one of GRAPE_COSINE, GRAPE_DOT, GRAPE_EUCLID, "
-                                    "GRAPE_MANHATTAN");
+                                    "GRAPE_MANHATTAN, GRAPE_HAMMING");
     }
     if ((flags & ~uint32_t{GRAPE_IF_NOT_EXISTS}) != 0) {
         return Status::make_unsupported("flags: ", flags, " is not supported by this version");
@@ -42,6 +42,7 @@ Status CreateCollection::run(shared::Runner& runner) const {
     request::VectorParams params;
     params.size = dim;
     params.distance = static_cast<vector::Distance>(distance);
+    if (distance == GRAPE_HAMMING) params.datatype = vector::Datatype::u8;
     request.config.vectors.push_back(std::move(params));
     request.if_not_exists = (flags & GRAPE_IF_NOT_EXISTS) != 0;
     return execute(runner, std::move(request)).status();

@@ -89,7 +89,8 @@ Result<VectorRecord> decode_vector(const record::VectorRecord& in) {
     out.id = in.id();
     out.name = text(in.name());
     out.size = in.size();
-    if (in.distance() < 1 || in.distance() > 4 || in.datatype() < 1 || in.datatype() > 6 ||
+    if (in.distance() < 1 || in.distance() > 5 || in.datatype() < 1 || in.datatype() > 7 ||
+        (in.distance() == 5 && !vector::is_byte(static_cast<vector::Datatype>(in.datatype()))) ||
         in.placement() > 2 || in.kind() > 2 || out.size > base::limits::dim_max) {
         return malformed("vector");
     }

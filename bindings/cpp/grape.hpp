@@ -162,6 +162,7 @@ enum class Distance : std::int32_t {
     dot = GRAPE_DOT,
     euclid = GRAPE_EUCLID,
     manhattan = GRAPE_MANHATTAN,
+    hamming = GRAPE_HAMMING,
 };
 
 enum class Durability : std::int32_t {
@@ -368,6 +369,14 @@ class Buffer {
 inline grape_blob blob(Slice<float> values, std::uint32_t dim) {
     if (dim == 0 || values.size() % dim != 0) return {values.data(), 0, 0, GRAPE_F32, 0};
     return {values.data(), values.size() / dim, 0, GRAPE_F32, dim};
+}
+inline grape_blob byte_blob(Slice<std::uint8_t> values, std::uint32_t dim) {
+    if (dim == 0 || values.size() % dim != 0) return {values.data(), 0, 0, GRAPE_U8, 0};
+    return {values.data(), values.size() / dim, 0, GRAPE_U8, dim};
+}
+inline grape_blob byte_blob(Slice<std::int8_t> values, std::uint32_t dim) {
+    if (dim == 0 || values.size() % dim != 0) return {values.data(), 0, 0, GRAPE_I8, 0};
+    return {values.data(), values.size() / dim, 0, GRAPE_I8, dim};
 }
 inline grape_blob blob(Slice<std::uint64_t> ids) {
     return {ids.data(), ids.size(), 0, GRAPE_U64, 1};
@@ -747,6 +756,8 @@ class Database {
                 return "Euclid";
             case Distance::manhattan:
                 return "Manhattan";
+            case Distance::hamming:
+                return "Hamming";
         }
         return "";  // The library says what is wrong.
     }

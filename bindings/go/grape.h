@@ -487,10 +487,13 @@ GRAPE_API int32_t grape_is_stopped(void) GRAPE_NOEXCEPT;
 
 /* How vectors are compared. */
 enum {
-    GRAPE_COSINE = 1,   /* cosine similarity; higher is nearer. Vectors are stored normalised */
-    GRAPE_DOT = 2,      /* dot product; higher is nearer */
-    GRAPE_EUCLID = 3,   /* Euclidean distance; lower is nearer */
-    GRAPE_MANHATTAN = 4 /* Manhattan distance; lower is nearer */
+    GRAPE_COSINE = 1,    /* cosine similarity; higher is nearer. Vectors are stored normalised */
+    GRAPE_DOT = 2,       /* dot product; higher is nearer */
+    GRAPE_EUCLID = 3,    /* Euclidean distance; lower is nearer */
+    GRAPE_MANHATTAN = 4, /* Manhattan distance; lower is nearer */
+    /* The number of bits that differ; lower is nearer. Each dimension is a byte of 8 bits, given as
+     * a whole number from 0 to 255. */
+    GRAPE_HAMMING = 5
 };
 
 /* Flags of grape_create_collection(). */
@@ -504,7 +507,7 @@ enum {
  *
  *  @param name      1 to 255 bytes, without control characters and < > : " / \ | ? *
  *  @param dim       length of the vectors: 1 to 65,536
- *  @param distance  GRAPE_COSINE, GRAPE_DOT, GRAPE_EUCLID or GRAPE_MANHATTAN
+ *  @param distance  GRAPE_COSINE, GRAPE_DOT, GRAPE_EUCLID, GRAPE_MANHATTAN or GRAPE_HAMMING
  *  @param flags     0 or GRAPE_IF_NOT_EXISTS */
 GRAPE_API GRAPE_CHECKED grape_status grape_create_collection(grape_db* db, const char* name,
                                                              uint32_t dim, int32_t distance,
@@ -595,7 +598,8 @@ enum {
     GRAPE_F32 = 1, /* 32-bit float */
     GRAPE_F16 = 2, /* 16-bit IEEE float */
     GRAPE_U8 = 3,  /* unsigned 8-bit integer */
-    GRAPE_U64 = 4  /* unsigned 64-bit integer, for ids */
+    GRAPE_U64 = 4, /* unsigned 64-bit integer, for ids */
+    GRAPE_I8 = 7   /* signed 8-bit integer */
 };
 
 /** An array that is passed next to a message, so that vectors and ids are neither copied nor
@@ -606,7 +610,7 @@ typedef struct grape_blob {
     const void* data;
     uint64_t rows;
     uint64_t stride_bytes; /* distance between the starts of two rows; 0: no gaps */
-    uint32_t type;         /* GRAPE_F32, GRAPE_F16, GRAPE_U8 or GRAPE_U64 */
+    uint32_t type;         /* GRAPE_F32, GRAPE_F16, GRAPE_U8, GRAPE_I8 or GRAPE_U64 */
     uint32_t dim;          /* elements per row; 1 for ids */
 } grape_blob;
 

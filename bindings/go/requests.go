@@ -10,6 +10,7 @@ const (
 	Dot       Distance = "Dot"
 	Euclid    Distance = "Euclid"
 	Manhattan Distance = "Manhattan"
+	Hamming   Distance = "Hamming"
 )
 
 // Datatype is one of the constants of this type.
@@ -22,6 +23,7 @@ const (
 	Turbo4  Datatype = "turbo4"
 	Turbo8  Datatype = "turbo8"
 	Turbo16 Datatype = "turbo16"
+	Int8    Datatype = "int8"
 )
 
 // Placement is one of the constants of this type.
@@ -57,7 +59,8 @@ type VectorParams struct {
 	Size int
 	// How vectors are compared. Required.
 	Distance Distance
-	// Type of the stored elements. Default: [Float32].
+	// Type of the stored elements; with the Hamming distance, float32 means uint8. Default:
+	// [Float32].
 	Datatype Datatype
 	// How vectors are read from disk. Default: [Cached].
 	Memory Placement

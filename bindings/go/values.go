@@ -212,7 +212,7 @@ type VectorColumn interface {
 
 // Rows are vectors of Dim elements, one after another. They are passed without a copy. Elements of
 // type uint16 are 16-bit IEEE floats.
-type Rows[T float32 | uint16 | uint8] struct {
+type Rows[T float32 | uint16 | uint8 | int8] struct {
 	Dim  int
 	Data []T
 }
@@ -237,6 +237,9 @@ func (r Rows[T]) encode(m *message) {
 		return
 	}
 	kind := map[uintptr]C.uint32_t{4: C.GRAPE_F32, 2: C.GRAPE_F16, 1: C.GRAPE_U8}[unsafe.Sizeof(r.Data[0])]
+	if _, isSigned := any(r.Data).([]int8); isSigned {
+		kind = C.GRAPE_I8
+	}
 	blob := m.addBlob(unsafe.Pointer(&r.Data[0]), len(r.Data)/r.Dim, r.Dim, kind)
 	m.json = strconv.AppendInt(append(m.json, `{"blob":`...), int64(blob), 10)
 	m.close()

@@ -215,6 +215,7 @@ Status DatabaseImpl::start() {
     if (!options_.background || services_.is_read_only()) return {};
     graphs_->start();
     services_.on_damaged_graph = [this](uint32_t collection) { graphs_->schedule(collection); };
+    services_.on_check_due = [this](uint32_t collection) { graphs_->schedule_check(collection); };
     services_.on_load = [this](uint32_t collection, const snapshot::ShardState& shard) {
         background_->note(collection);
         note_graphs(collection, shard);

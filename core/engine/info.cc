@@ -7,6 +7,7 @@
 #include "core/index/partition/partition_search.h"
 #include "core/index/partition/token_search.h"
 #include "core/query/field_order.h"
+#include "core/query/watch/recall_watch.h"
 #include "core/vector/distance.h"
 
 namespace grape::engine {
@@ -112,6 +113,12 @@ Result<reply::CollectionInfo> collection_info(const snapshot::Services& services
         }
     }
     out.graphs = graph_infos(*found->collection, state);
+    for (reply::CollectionInfo::GraphInfo& each : out.graphs) {
+        const query::RecallWatch::Report report =
+            state.vectors[*found->collection->find_vector(each.vector)].watch->report();
+        each.checked_queries = report.queries;
+        each.checked_recall = report.recall;
+    }
     out.file_bytes = state.file_vector_bytes();
     out.heap_bytes = state.heap_bytes();
     out.vector_bytes = state.live_vector_bytes();

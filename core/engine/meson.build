@@ -36,5 +36,6 @@ engine_upkeep_sources = files(
   'recovery/shard_loader.cc', 'salvage/collection_remains.cc', 'salvage/salvage.cc', 'upgrade/convert.cc',
   'upgrade/old_database.cc', 'upgrade/old_vectors.cc', 'verify/verify.cc', 'verify/verify_fields.cc',
   'verify/verify_graphs.cc', 'payloads/move_payloads.cc', 'payloads/new_payload_file.cc', 'payloads/payload_upkeep.cc',
-  'payloads/rewrite_payloads.cc', 'recovery/payload_loader.cc',
+  'payloads/rewrite_payloads.cc', 'recovery/payload_loader.cc', 'maintenance/build_delay.cc',
+  'maintenance/recall_check.cc',
 )

@@ -5,6 +5,7 @@ graph_sources = files(
   'graph/link_filler.cc', 'graph/neighbour_codes.cc', 'graph/projection.cc', 'graph/projection_training.cc',
   'graph/query_sample.cc', 'graph/scale_training.cc', 'graph/search_limits.cc', 'graph/tuning.cc', 'graph/workers.cc',
   'packing/bits_packer.cc', 'packing/code_packer.cc', 'packing/product_packer.cc', 'packing/regions.cc',
+  'packing/missed_share.cc',
   'packing/sketches.cc', 'recall/equal_vectors.cc', 'recall/exact_sample.cc', 'recall/recall_measure.cc',
   'recall/scale_choice.cc',
 )

@@ -160,7 +160,7 @@ std::optional<VectorShape> read_shape(const storage::Blob& blob, SectionLocation
     base::ByteReader in(base::as_text(footer->bytes()));
     if (in.le<uint32_t>() != kMagic || in.le<uint32_t>() != kVersion) return std::nullopt;
     const auto id = in.le<uint32_t>(), kind = in.le<uint32_t>(), datatype = in.le<uint32_t>();
-    if (kind > 2 || datatype < 1 || datatype > 6) return std::nullopt;
+    if (kind > 2 || datatype < 1 || datatype > 7) return std::nullopt;
     return VectorShape{id, static_cast<vector::VectorKind>(kind),
                        static_cast<vector::Datatype>(datatype), in.le<uint32_t>()};
 }

@@ -19,8 +19,7 @@ constexpr uint64_t kMixedTimes = 3;
 // Returns nothing if no vector orders the rows like the sum, or if its terms nearly cancel out.
 std::optional<Example> mix(const ByExamples& order) {
     const VectorField& field = order.field;
-    if (field.shape.datatype == vector::Datatype::u8 ||
-        field.distance == vector::Distance::manhattan) {
+    if (vector::is_byte(field.shape.datatype) || field.distance == vector::Distance::manhattan) {
         return std::nullopt;
     }
     GRAPE_DCHECK(order.score.weights.size() == order.examples.size());

@@ -64,7 +64,7 @@ Result<std::optional<Example>> example_of_row(const ShardSource& shard, const Ve
 
 double Examples::compare_dense(const Example& example, base::Bytes stored) {
     if (examples_.size() == 1 || field_.distance != Distance::euclid ||
-        field_.shape.datatype == vector::Datatype::u8) {
+        vector::is_byte(field_.shape.datatype)) {
         return max_sim_.similarity(example.elements, stored);
     }
     // Scores of several examples are subtracted from each other. The square of a rounded distance

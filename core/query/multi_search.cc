@@ -76,7 +76,7 @@ base::Result<std::optional<std::vector<Hit>>> run_multi(const SearchSpace& space
         find, effort);
     if (!is_complete.ok()) {
         if (!space.partitions->is_damaged()) return is_complete.status();
-        if (space.on_damage) space.on_damage();
+        space.on_need(SearchSpace::Need::repair);
     }
     if (!is_complete.ok() || !*is_complete) return hits;
     GRAPE_TRY(score_uncovered(space, query, top));

@@ -11,6 +11,7 @@
 #include "core/index/tenant/tenant_search.h"
 #include "core/index/unindexed/unindexed_search.h"
 #include "core/query/row_filter.h"
+#include "core/query/watch/recall_watch.h"
 #include "core/vector/convert.h"
 
 namespace grape::query {
@@ -154,8 +155,7 @@ class Search {
     // With cosine, all scores of a zero query are 0, so the ids decide. Only a scan finds these.
     bool is_exact() const {
         const index::FlatShape& shape = space_.shape;
-        const auto type =
-            shape.datatype == vector::Datatype::u8 ? shape.datatype : vector::Datatype::f32;
+        const vector::Datatype type = vector::query_type(shape.datatype);
         return query_.effort.exact || (target() >= 1 && query_.effort.ef == 0) ||
                (shape.distance == vector::Distance::cosine && !query_.vector.empty() &&
                 vector::is_zero(query_.vector.data(), type, shape.dim));
@@ -355,7 +355,7 @@ base::Result<bool> Search::try_tenants(const index::tenant::TenantSearch& search
         search.run(flat(), query_.filter->is_exact(), find, tenant_recall(), wanted());
     if (!searched.ok()) {
         if (!space_.tenants->is_damaged()) return searched;
-        if (space_.on_damage) space_.on_damage();
+        space_.on_need(SearchSpace::Need::repair);
         top_ = make_heap();
         return false;
     }
@@ -383,7 +383,7 @@ base::Result<bool> Search::try_partitions() {
     const base::Status searched = search_unindexed();
     if (searched.ok()) return true;
     if (!space_.partitions->is_damaged()) return searched;
-    if (space_.on_damage) space_.on_damage();
+    space_.on_need(SearchSpace::Need::repair);
     top_ = make_heap();
     return false;
 }
@@ -396,7 +396,7 @@ base::Result<bool> Search::try_graph(SearchWay way) {
     if (found.ok() && *found) return true;
     const bool is_damaged = space_.graph->is_damaged() ||
                             (space_.partitions != nullptr && space_.partitions->is_damaged());
-    if (is_damaged && space_.on_damage) space_.on_damage();
+    if (is_damaged) space_.on_need(SearchSpace::Need::repair);
     top_ = make_heap();
     return false;
 }
@@ -416,6 +416,9 @@ base::Result<bool> Search::search_graph(bool by_rows) {
     query.ef = ef();
     query.default_ef = default_ef();
     query.codes = query_.effort.codes;
+    if (query_.effort.ef == 0 && query_.effort.codes.oversampling == 0)
+        query.missed_max =
+            1 - (target() != 0 ? target() : index::graph::RecallCurve::default_target);
     query.deleted = space_.deleted_nodes;
     query.test = query_.filter;
     if (query_.filter != nullptr) {
@@ -454,6 +457,25 @@ base::Result<bool> Search::search_graph(bool by_rows) {
                                 (space_.shape.distance == vector::Distance::dot && !by_rows);
     return has_enough() && (!needs_positive || top_.bound() < 0);
 }
+
+// Tells the watch of the space how long some searches have taken.
+class WatchedTime {
+  public:
+    WatchedTime(const SearchSpace& space, std::span<const Nearest> queries)
+        : space_(space), queries_(queries) {}
+    void finish() const {
+        if (!is_watched_) return;
+        if (space_.watch->note(space_, queries_, space_.clock->monotonic_us() - start_us_))
+            space_.on_need(SearchSpace::Need::check);
+    }
+
+  private:
+    const SearchSpace& space_;
+    const std::span<const Nearest> queries_;
+    const bool is_watched_ =
+        space_.watch != nullptr && !queries_.empty() && RecallWatch::watches(queries_[0].effort);
+    const uint64_t start_us_ = is_watched_ ? space_.clock->monotonic_us() : 0;
+};
 
 }  // namespace
 
@@ -507,17 +529,20 @@ std::optional<float> expected_recall(const SearchSpace& space, const Nearest& qu
 }
 
 base::Result<std::vector<Hit>> run_nearest(const SearchSpace& space, const Nearest& query) {
+    const WatchedTime time(space, {&query, 1});
     Search search(space, query, space.current());
     GRAPE_ASSIGN(const bool answered, search.try_alone());
     if (!answered) {
         const index::FlatQuery scan = search.flat();
         GRAPE_TRY(index::flat_search(space.segments, space.shape, std::span(&scan, 1)));
     }
+    time.finish();
     return search.hits();
 }
 
 base::Result<std::vector<std::vector<Hit>>> run_nearest(const SearchSpace& space,
                                                         std::span<const Nearest> queries) {
+    const WatchedTime time(space, queries);
     const uint64_t current = space.current();
     std::vector<Search> searches;
     searches.reserve(queries.size());
@@ -529,6 +554,7 @@ base::Result<std::vector<std::vector<Hit>>> run_nearest(const SearchSpace& space
         if (!answered) scans.push_back(search.flat());
     }
     if (!scans.empty()) GRAPE_TRY(index::flat_search(space.segments, space.shape, scans));
+    time.finish();
     std::vector<std::vector<Hit>> out;
     out.reserve(searches.size());
     for (Search& search : searches) {

@@ -27,6 +27,8 @@ class SegmentIndexes;
 
 namespace grape::query {
 
+class RecallWatch;
+
 // What a search reads: one named vector of a shard.
 struct SearchSpace {
     const ShardSource& shard;
@@ -44,8 +46,10 @@ struct SearchSpace {
     index::unindexed::UnindexedVectors* unindexed = nullptr;
     // Set by searches that need not be exact. May be null.
     std::atomic<bool>* is_searched = nullptr;
-    // Called if a search finds an index damaged. The search continues without it.
-    std::function<void()> on_damage = {};
+    // Asks for background work: a search has found an index damaged and continues without it, or
+    // the watch has a check to do.
+    enum class Need : uint8_t { repair, check };
+    std::function<void(Need)> on_need = [](Need) {};
     // The indexes of sparse vectors. If null, all segments are scanned.
     index::sparse::SegmentIndexes* sparse = nullptr;
     float recall = 0;  // for queries that ask for none; 0: the default
@@ -54,6 +58,9 @@ struct SearchSpace {
     const base::ChunkedBitset* outdated_rows = nullptr;
     // Only the first few results will remain when they are merged with those of other shards.
     bool is_random_part = false;
+    // Null if searches are not watched. A watch needs the clock.
+    RecallWatch* watch = nullptr;
+    const base::Clock* clock = nullptr;
 
     // Where the vector of a row is. With `is_partitioned`, only if the partitions have it.
     index::partition::Place place_of(uint32_t row, bool is_partitioned) const;

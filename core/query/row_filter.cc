@@ -90,6 +90,18 @@ Result<std::unique_ptr<RowFilter>> RowFilter::make(const Filter& given, const Sh
     return out;
 }
 
+std::unique_ptr<RowFilter> RowFilter::of(const index::field::RowBitset& given,
+                                         const ShardSource& rows) {
+    std::unique_ptr<RowFilter> out(new RowFilter(rows));
+    out->sets_.possible = index::field::RowBitset(rows.high());
+    const uint32_t end = std::min(given.size(), rows.high());
+    for (uint32_t row = given.next(0); row < end; row = given.next(row + 1)) {
+        if (rows.alive(row)) out->sets_.possible.set(row);
+    }
+    out->count_ = out->sets_.possible.count();
+    return out;
+}
+
 bool RowFilter::passes_deferred(uint32_t row) const {
     return std::ranges::none_of(deferred_, [&](const index::field::check::ColumnCheck& each) {
         const Result<bool> is_rejected = each.rejects(row);

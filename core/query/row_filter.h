@@ -46,6 +46,9 @@ class RowFilter final : public index::RowTest {
     static base::Result<std::unique_ptr<RowFilter>> make(const Filter& given,
                                                          const ShardSource& rows,
                                                          bool may_defer = false);
+    // The filter that passes those of the given rows that are alive.
+    static std::unique_ptr<RowFilter> of(const index::field::RowBitset& given,
+                                         const ShardSource& rows);
 
     bool may_match(uint32_t row) const override {
         return sets_.possible.test(row) && (deferred_.empty() || passes_deferred(row));

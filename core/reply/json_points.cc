@@ -9,11 +9,11 @@ using base::JsonWriter;
 
 namespace {
 
-// Elements of u8 vectors are written as integers.
+// Elements of u8 and i8 vectors are written as integers.
 void write_elements(std::span<const float> values, vector::Datatype datatype, JsonWriter& out) {
     out.begin_array();
     for (const float value : values) {
-        if (datatype == vector::Datatype::u8) {
+        if (vector::is_byte(datatype)) {
             out.value(static_cast<int64_t>(value));
         } else {
             out.value(value);

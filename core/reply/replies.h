@@ -124,10 +124,14 @@ struct CollectionInfo {
         uint32_t default_ef = {};
         // of searches with the default settings: "graph", "partitions" or "scan"
         std::string method = "graph";
-        // what a graph search compares: "bytes", "floats" or "quantized"
+        // what a graph search compares: "bytes", "floats", "bits" or "quantized"
         std::string codes = "bytes";
         // measured, with the default settings; 0: not measured
         float recall = {};
+        // how many of the latest real searches were repeated exactly, and their recall
+        uint32_t checked_queries = {};
+        float checked_recall = {};
+        static constexpr size_t first_late = 7;
     };
     // A payload index.
     struct FieldInfo {

@@ -70,6 +70,8 @@ Offset<fb::GraphInfo> to_flat(const CollectionInfo::GraphInfo& in, FlatWriter& o
     table.add_method(method);
     table.add_codes(codes);
     table.add_recall(in.recall);
+    table.add_checked_queries(in.checked_queries);
+    table.add_checked_recall(in.checked_recall);
     return table.Finish();
 }
 

@@ -98,6 +98,8 @@ void write_json(const CollectionInfo::GraphInfo& in, JsonWriter& out) {
     write_json(in.method, out.key("method"));
     write_json(in.codes, out.key("codes"));
     if (is_set(in.recall)) write_json(in.recall, out.key("recall"));
+    if (is_set(in.checked_queries)) write_json(in.checked_queries, out.key("checked_queries"));
+    if (is_set(in.checked_recall)) write_json(in.checked_recall, out.key("checked_recall"));
     out.end_object();
 }
 

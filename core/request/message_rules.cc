@@ -68,6 +68,15 @@ Status finish(PointSelection& selection, const FieldPath& at) {
     return Status::make_invalid(FieldPath(at, "if_version").say("not allowed with filter"));
 }
 
+// Bits come in bytes, so the default type, f32, stands for u8.
+Status finish(VectorParams& params, const FieldPath& at) {
+    if (params.distance != vector::Distance::hamming) return {};
+    if (params.datatype == vector::Datatype::f32) params.datatype = vector::Datatype::u8;
+    if (vector::is_byte(params.datatype)) return {};
+    return Status::make_invalid(
+        FieldPath(at, "datatype").say("the Hamming distance needs uint8 or int8"));
+}
+
 // The name of the model stores the version, and `qdrant_settings` the options.
 Status finish(SparseVectorParams& params, const FieldPath& at) {
     if (params.token_version && params.model != kBm25Version2) {

@@ -8,6 +8,7 @@
 
 namespace grape::request {
 
+base::Status finish(VectorParams& params, const FieldPath& at);
 base::Status finish(SparseVectorParams& params, const FieldPath& at);
 base::Status finish(CollectionConfig& config, const FieldPath& at);
 base::Status finish(CreateCollection& request, const FieldPath& at);

@@ -14,7 +14,7 @@ struct VectorParams {
     uint32_t size = 0;
     // how vectors are compared
     vector::Distance distance = vector::Distance::cosine;
-    // type of the stored elements
+    // type of the stored elements; with the Hamming distance, `float32` means `uint8`
     vector::Datatype datatype = vector::Datatype::f32;
     // how vectors are read from disk
     storage::Placement memory = storage::Placement::cached;

@@ -96,6 +96,7 @@ size_t blob_element_bytes(BlobType type) {
         case BlobType::f16:
             return 2;
         case BlobType::u8:
+        case BlobType::i8:
             return 1;
         case BlobType::u64:
             return 8;

@@ -27,7 +27,7 @@
 
 namespace grape::request {
 
-enum class BlobType : uint32_t { f32 = 1, f16 = 2, u8 = 3, u64 = 4 };  // as grape_blob.type
+enum class BlobType : uint32_t { f32 = 1, f16 = 2, u8 = 3, u64 = 4, i8 = 7 };  // as grape_blob.type
 
 // An array that is passed next to a message: `rows` rows of `dim` elements, `stride_bytes` apart.
 struct RequestBlob {

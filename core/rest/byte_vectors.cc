@@ -17,7 +17,8 @@ std::set<std::string> byte_vectors_of(const std::string& collection, const Execu
     const base::Result<reply::Reply> reply = execute({request::GetCollection{collection}, {}});
     if (!reply.ok()) return names;
     for (const auto& each : std::get<reply::CollectionInfo>(reply->body).config.vectors) {
-        if (each.datatype == vector::Datatype::u8) names.insert(each.name);
+        if (each.datatype == vector::Datatype::u8 && each.distance != vector::Distance::hamming)
+            names.insert(each.name);
     }
     return names;
 }

@@ -33,7 +33,7 @@ void convert_dense(const request::VectorParams& vector, JsonValue& out) {
     take(out, "model");
     if (given.find("datatype") == nullptr && vector.datatype == vector::Datatype::f32)
         take(out, "datatype");
-    if (has_turbo_datatype(given) && vector.datatype != vector::Datatype::u8)
+    if (has_turbo_datatype(given) && !vector::is_byte(vector.datatype))
         set_member(out, "datatype", *given.find("datatype"));
     const JsonValue* memory = given.find("memory");
     const JsonValue* on_disk = given.find("on_disk");

@@ -122,6 +122,16 @@ HttpReply database_metrics(const Execute& execute, bool is_node) {
             out += '\n';
         }
     }
+    out += metric_head("grape_checked_recall", "gauge", "recall of the latest checked searches");
+    for (const auto& [name, info] : collections) {
+        for (const CollectionFacts::GraphInfo& graph : info.graphs) {
+            if (graph.checked_queries == 0) continue;
+            out += base::cat("grape_checked_recall{", metric_label("id", name), ',',
+                             metric_label("vector", graph.vector), "} ");
+            base::JsonWriter(out).value(graph.checked_recall);
+            out += '\n';
+        }
+    }
     return {200, std::move(out)};
 }
 

@@ -52,7 +52,7 @@ double squared_length(std::span<const float> values) {
 
 // Returns the factor that normalises the vector, or 1 if it is stored as it is.
 double scale_for(std::span<const float> values, Datatype type, Distance distance) {
-    if (distance != Distance::cosine || type == Datatype::u8) return 1.0;
+    if (distance != Distance::cosine || is_byte(type)) return 1.0;
     const double squared = squared_length(values);
     if (squared == 0.0 || std::fabs(squared - 1.0) <= kUnitTolerance) return 1.0;
     return 1.0 / std::sqrt(squared);
@@ -93,8 +93,17 @@ void store_f16(std::span<const float> values, double scale, void* out) {
 void store_u8(std::span<const float> values, void* out) {
     auto* to = static_cast<uint8_t*>(out);
     for (size_t i = 0; i < values.size(); ++i) {
-        GRAPE_DCHECK(values[i] >= 0.0f && values[i] <= kU8Largest);
-        to[i] = static_cast<uint8_t>(static_cast<int>(values[i]));
+        GRAPE_DCHECK(!std::isnan(values[i]));
+        to[i] = static_cast<uint8_t>(static_cast<int>(std::clamp(values[i], 0.0f, 255.0f)));
+    }
+}
+
+// Only an average of examples has fractions.
+void store_i8(std::span<const float> values, void* out) {
+    auto* to = static_cast<int8_t*>(out);
+    for (size_t i = 0; i < values.size(); ++i) {
+        const float value = std::clamp(values[i], -128.0f, 127.0f);
+        to[i] = static_cast<int8_t>(static_cast<int>(value + std::copysign(0.5f, value)));
     }
 }
 
@@ -107,6 +116,7 @@ struct Range {
 Range range_of(Datatype type, Distance distance) {
     constexpr float largest = std::numeric_limits<float>::max();
     if (type == Datatype::u8) return {0.0f, kU8Largest};
+    if (type == Datatype::i8) return {-128.0f, 127.0f};
     // Cosine stores the normalised value, which always fits into an f16.
     if (type == Datatype::f32 || distance == Distance::cosine) return {-largest, largest};
     if (is_packed(type)) return {-kPackedLargest, kPackedLargest};
@@ -148,7 +158,13 @@ Check check(std::span<const float> values, Datatype type, Distance distance, siz
         while (is_inside(values[*position], range)) ++*position;
         return std::isfinite(values[*position]) ? Check::out_of_range : Check::not_finite;
     }
-    return Check::ok;
+    // Rounding would turn embeddings of floats, which were sent by mistake, into zeros.
+    if (type != Datatype::i8 && distance != Distance::hamming) return Check::ok;
+    const auto fraction = std::ranges::find_if(
+        values, [](float value) { return value != static_cast<float>(static_cast<int>(value)); });
+    if (fraction == values.end()) return Check::ok;
+    *position = static_cast<size_t>(fraction - values.begin());
+    return Check::not_whole;
 }
 
 void encode(std::span<const float> values, Datatype type, Distance distance, void* out) {
@@ -160,6 +176,8 @@ void encode(std::span<const float> values, Datatype type, Distance distance, voi
             return store_f16(values, is_stored_half(values, scale) ? 1.0 : scale, out);
         case Datatype::u8:
             return store_u8(values, out);
+        case Datatype::i8:
+            return store_i8(values, out);
         default:
             return pack(values,
                         distance == Distance::cosine ? 1 : std::sqrt(squared_length(values)), type,
@@ -183,6 +201,9 @@ void decode(const void* stored, Datatype type, std::span<float> out) {
         case Datatype::u8:
             for (size_t i = 0; i < out.size(); ++i) out[i] = static_cast<float>(from[i]);
             return;
+        case Datatype::i8:
+            for (size_t i = 0; i < out.size(); ++i) out[i] = static_cast<int8_t>(from[i]);
+            return;
         default:
             return unpack(from, type, out);
     }
@@ -204,7 +225,7 @@ bool is_zero(const void* stored, Datatype type, size_t dim) {
 }
 
 void encode_query(std::span<const float> values, Datatype type, Distance distance, void* out) {
-    if (type == Datatype::u8) return store_u8(values, out);
+    if (is_byte(type)) return encode(values, type, distance, out);
     store_f32(values, scale_for(values, type, distance), out);
 }
 

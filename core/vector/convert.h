@@ -11,19 +11,21 @@
 
 namespace grape::vector {
 
-enum class Check : uint8_t { ok, not_finite, out_of_range };
+enum class Check : uint8_t { ok, not_finite, out_of_range, not_whole };
 
 // Checks whether a vector can be stored with this type and distance:
 //   not_finite     an element is NaN or infinite
-//   out_of_range   for u8, an element is outside 0 to 255.99; for f16, it rounds to more than
+//   out_of_range   for u8, an element is outside 0 to 255.99; for i8, -128 to 127; for f16, it
+//   rounds to more than
 //                  65504; for a packed type, it exceeds 1e38 (both are allowed with cosine, which
 //                  normalises the vector before it is stored)
+//   not_whole      for i8 or the Hamming distance, an element has a fraction
 // Sets `position` to the index of the first invalid element, or to 0.
 Check check(std::span<const float> values, Datatype type, Distance distance, size_t* position);
 
 // Converts a vector that passed check() to its stored form. Cosine vectors are normalised, except
-// for u8 and zero vectors. Values are rounded to nearest even for f16 and truncated for u8, as in
-// Qdrant. Vectors from decode() are stored unchanged, so that copies are exact. `out` must have
+// for bytes and zero vectors. Values are rounded to nearest even for f16 and truncated for u8, as
+// in Qdrant. Vectors from decode() are stored unchanged, so that copies are exact. `out` must have
 // room for row_bytes(type, dim) bytes.
 void encode(std::span<const float> values, Datatype type, Distance distance, void* out);
 // Converts stored elements to floats. Does not undo normalisation or rounding.
@@ -32,12 +34,12 @@ void decode(const void* stored, Datatype type, std::span<float> out);
 std::vector<float> decode_rows(std::span<const uint8_t> stored, Datatype type, size_t dim);
 // Whether all stored elements are zero. With cosine, all scores of such a vector are 0.
 bool is_zero(const void* stored, Datatype type, size_t dim);
-// Converts a query to the form that score_block() kernels expect: u8 elements for u8 vectors,
-// otherwise f32 elements, normalised for cosine. `out` must have room for dim *
-// query_element_bytes(type) bytes.
+// Converts a query to the form that score_block() kernels expect: elements of query_type(), which
+// are normalised for cosine if they are floats, and limited to their range if they are bytes. `out`
+// must have room for dim * query_element_bytes(type) bytes.
 void encode_query(std::span<const float> values, Datatype type, Distance distance, void* out);
 constexpr size_t query_element_bytes(Datatype type) {
-    return type == Datatype::u8 ? 1 : 4;
+    return element_bytes(query_type(type));
 }
 
 float f16_to_f32(uint16_t half);

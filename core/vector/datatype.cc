@@ -16,6 +16,8 @@ std::string_view datatype_name(Datatype type) {
             return "turbo8";
         case Datatype::turbo16:
             return "turbo16";
+        case Datatype::i8:
+            return "int8";
     }
     return "unknown";
 }
@@ -30,6 +32,8 @@ std::string_view distance_name(Distance distance) {
             return "Euclid";
         case Distance::manhattan:
             return "Manhattan";
+        case Distance::hamming:
+            return "Hamming";
     }
     return "unknown";
 }

@@ -61,7 +61,8 @@ const BuiltTarget& fastest_target() {
 
 // Returns null if `type` or `distance` is not a valid enum value.
 ScoreBlock kernel_of(const BuiltTarget& built, Datatype type, Distance distance) {
-    const int row = static_cast<int>(type) - 1;
+    if (is_packed(type)) return nullptr;
+    const int row = type == Datatype::i8 ? kDatatypeCount - 1 : static_cast<int>(type) - 1;
     const int column = static_cast<int>(distance) - 1;
     if (row < 0 || row >= kDatatypeCount || column < 0 || column >= kDistanceCount) return nullptr;
     return (*built.kernels)[row][column];

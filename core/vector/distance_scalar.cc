@@ -6,6 +6,7 @@
 
 #include "core/vector/convert.h"
 #include "core/vector/distance.h"
+#include "core/vector/integer_loops.h"
 #include "core/vector/kernels.h"
 
 namespace grape::vector {
@@ -152,7 +153,8 @@ const KernelTable scalar_kernels = {
     {score_floats<F16, product, as_is>, score_floats<F16, product, as_is>,
      score_floats<F16, square, root>, score_floats<F16, difference, as_is>},
     {score_byte_cosine, score_bytes<byte_product, sum_as_is>, score_bytes<byte_square, sum_root>,
-     score_bytes<byte_difference, sum_as_is>},
+     score_bytes<byte_difference, sum_as_is>, score_hamming},
+    GRAPE_SIGNED_KERNELS,
 };
 
 }  // namespace grape::vector

@@ -19,6 +19,7 @@
 
 #include "core/vector/byte_loops.h"
 #include "core/vector/float_loops.h"
+#include "core/vector/integer_loops.h"
 #include "core/vector/kernels.h"
 
 // The kernel table of one target. Cosine over f32 and f16 is the dot product, because stored
@@ -30,5 +31,6 @@
             {score_floats<Simd, F16Row, FloatDot>, score_floats<Simd, F16Row, FloatDot>,           \
              score_floats<Simd, F16Row, FloatEuclid>, score_floats<Simd, F16Row, FloatManhattan>}, \
             {score_byte_cosine<Simd>, score_bytes<Simd, ByteDot>, score_bytes<Simd, ByteEuclid>,   \
-             score_bytes<Simd, ByteManhattan>},                                                    \
+             score_bytes<Simd, ByteManhattan>, score_hamming},                                     \
+            GRAPE_SIGNED_KERNELS,                                                                  \
     }

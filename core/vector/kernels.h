@@ -10,10 +10,10 @@
 
 namespace grape::vector {
 
-inline constexpr int kDatatypeCount = 3;
-inline constexpr int kDistanceCount = 4;
+inline constexpr int kDatatypeCount = 4;
+inline constexpr int kDistanceCount = 5;
 
-// Index with datatype - 1 and distance - 1.
+// The rows are f32, f16, u8 and i8; the column is distance - 1. Floats have no Hamming distance.
 using KernelTable = ScoreBlock[kDatatypeCount][kDistanceCount];
 
 // Outside this range, the squares of a Euclidean distance overflow, or lose digits as floats.

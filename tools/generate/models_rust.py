@@ -46,7 +46,7 @@ ABOUT = {
     "CreateAlias": "Creates an alias, or moves it to another collection",
     "Datatype": "The type of the elements of stored vectors", "DeleteAlias": "Deletes an alias",
     "Distance": "How vectors are compared. With `Cosine` and `Dot`, a higher score is nearer, with "
-                "`Euclid` and `Manhattan` a lower one",
+                "the others a lower one",
     "Placement": "How vectors are read from disk: `Cached` maps their files into memory, `Pinned` keeps "
                  "them in memory, `Cold` reads them at each use",
     "RenameAlias": "Renames an alias", "SearchParams": "Settings of a search",

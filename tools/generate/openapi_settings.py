@@ -22,7 +22,7 @@ LAYOUT = {
 
 COMPONENTS: dict[str, Json] = {
     "Datatype": about("The types `turbo` store each element in about 4, 8 or 16 bits.",
-                      words("float32 float16 uint8 turbo4 turbo8 turbo16")),
+                      words("float32 float16 uint8 turbo4 turbo8 turbo16 int8")),
     "HnswConfig": options(m=COUNT, ef_construct=COUNT | {"minimum": 4}, full_scan_threshold=COUNT,
                           max_indexing_threads=COUNT, payload_m=COUNT, on_disk=FLAG, memory=MEMORY,
                           inline_storage=FLAG),

@@ -30,8 +30,8 @@ TYPES = {
     "VectorParams": "object", "VectorDiff": "object", "SparseVectorDiff": "object",
 }
 WORDS = {
-    "Distance": ["Cosine", "Dot", "Euclid", "Manhattan"],
-    "Datatype": ["float32", "float16", "uint8", "turbo4", "turbo8", "turbo16"],
+    "Distance": ["Cosine", "Dot", "Euclid", "Manhattan", "Hamming"],
+    "Datatype": ["float32", "float16", "uint8", "turbo4", "turbo8", "turbo16", "int8"],
     "Placement": ["cached", "pinned", "cold"],
     "UpdateMode": ["upsert", "insert_only", "update_only"],
     "VectorIndex": ["automatic", "graph", "partitions"],

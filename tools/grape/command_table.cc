@@ -10,9 +10,9 @@
 namespace grape::cli {
 namespace {
 
-const Option kDistance =
-    choice_option("distance", "NAME", "cosine (the default), dot, euclid (or l2), manhattan",
-                  {"cosine", "dot", "euclid", "l2", "manhattan"});
+const Option kDistance = choice_option(
+    "distance", "NAME", "cosine (the default), dot, euclid (or l2), manhattan, hamming",
+    {"cosine", "dot", "euclid", "l2", "manhattan", "hamming"});
 const Option kQuiet = {.name = "quiet", .help = "do not show progress", .letter = 'q'};
 
 const Command kCreate = {
@@ -24,29 +24,28 @@ const Command kCreate = {
              "NAME:DIM, followed by a distance, an element type and a memory placement in any "
              "order, all optional: image:512:dot:float16:cold."},
     .arguments = {kDatabase, kCollection},
-    .options = {number_option("dim", "number of dimensions, 1 to 65536", 'd'),
-                kDistance,
-                choice_option(
-                    "type", "NAME",
-                    "element type: float32 (the default), float16, uint8, turbo4, turbo8, turbo16",
-                    {"float32", "float16", "uint8", "turbo4", "turbo8", "turbo16"}),
-                choice_option(
-                    "memory", "PLACE",
-                    "where vectors are kept: cached (in mapped files, the default), pinned (in "
-                    "memory), cold (on disk, with a cache)",
-                    {"cached", "pinned", "cold"}),
-                {.name = "vector",
-                 .help = "a named vector, as NAME:DIM[:...], instead of --dim; may be repeated",
-                 .value = Value::text,
-                 .shown = "SPEC",
-                 .repeated = true},
-                {.name = "recall",
-                 .help = "share of the nearest points that searches must find, such as 0.9",
-                 .value = Value::real,
-                 .shown = "SHARE"},
-                text_option(
-                    "vector-index", "KIND",
-                    "automatic (default), graph, or partitions, which need far less memory")},
+    .options =
+        {number_option("dim", "number of dimensions, 1 to 65536", 'd'),
+         kDistance,
+         choice_option(
+             "type", "NAME",
+             "element type: float32 (the default), float16, uint8, int8, turbo4, turbo8, turbo16",
+             {"float32", "float16", "uint8", "int8", "turbo4", "turbo8", "turbo16"}),
+         choice_option("memory", "PLACE",
+                       "where vectors are kept: cached (in mapped files, the default), pinned (in "
+                       "memory), cold (on disk, with a cache)",
+                       {"cached", "pinned", "cold"}),
+         {.name = "vector",
+          .help = "a named vector, as NAME:DIM[:...], instead of --dim; may be repeated",
+          .value = Value::text,
+          .shown = "SPEC",
+          .repeated = true},
+         {.name = "recall",
+          .help = "share of the nearest points that searches must find, such as 0.9",
+          .value = Value::real,
+          .shown = "SHARE"},
+         text_option("vector-index", "KIND",
+                     "automatic (default), graph, or partitions, which need far less memory")},
     .examples = {{"a collection of vectors with 100 dimensions",
                   "grape create my.grape words -d 100"},
                  {"two named vectors for each point",

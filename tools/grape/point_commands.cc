@@ -40,7 +40,7 @@ const Command kSearch = {
     .summary = "find points by words, or by the nearest neighbours of a vector",
     .text = {"A vector is a JSON array, the vector of a point (which is then excluded from the "
              "results), or a row of a file. With cosine and dot a higher score is nearer, with "
-             "euclid and manhattan a lower one.",
+             "the others a lower one.",
              "--text ranks the points by the words in a payload field, which needs a text index "
              "(`grape create-index`). With a vector and --text, the results of both are combined.",
              "The command for --embedder reads a JSON array of texts from stdin and prints a JSON "

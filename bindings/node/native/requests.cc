@@ -110,6 +110,8 @@ uint32_t element_type(napi_typedarray_type type) {
             return GRAPE_F16;
         case napi_uint8_array:
             return GRAPE_U8;
+        case napi_int8_array:
+            return GRAPE_I8;
         case napi_biguint64_array:
             return GRAPE_U64;
         default:

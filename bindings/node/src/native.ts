@@ -22,7 +22,7 @@ export type PlainSearch = [
 ];
 
 /** A Uint16Array contains the bits of 16-bit floats. */
-export type BlobArray = Float32Array | Uint16Array | Uint8Array | BigUint64Array;
+export type BlobArray = Float32Array | Uint16Array | Uint8Array | Int8Array | BigUint64Array;
 
 /** Functions that the addon calls, in this order. */
 export type Events = [

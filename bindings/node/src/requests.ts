@@ -8,9 +8,12 @@ export interface VectorParams {
   /** Number of dimensions. */
   size: number;
   /** How vectors are compared. */
-  distance: 'Cosine' | 'Dot' | 'Euclid' | 'Manhattan';
-  /** Type of the stored elements. Default: `"float32"`. */
-  datatype?: 'float32' | 'float16' | 'uint8' | 'turbo4' | 'turbo8' | 'turbo16';
+  distance: 'Cosine' | 'Dot' | 'Euclid' | 'Manhattan' | 'Hamming';
+  /**
+   * Type of the stored elements; with the Hamming distance, `float32` means `uint8`. Default:
+   * `"float32"`.
+   */
+  datatype?: 'float32' | 'float16' | 'uint8' | 'turbo4' | 'turbo8' | 'turbo16' | 'int8';
   /** How vectors are read from disk. Default: `"cached"`. */
   memory?: 'cached' | 'pinned' | 'cold';
   /** Each point has a list of vectors under this name. Default: one vector. */

@@ -16,7 +16,7 @@ export type PointIds = readonly PointId[] | BigUint64Array;
 export type Payload = Record<string, any>;
 
 /** A vector. A Float32Array is not copied if it is the only vector of a request. */
-export type DenseVector = readonly number[] | Float32Array | Uint8Array;
+export type DenseVector = readonly number[] | Float32Array | Uint8Array | Int8Array;
 /** The values of a vector that are not zero, with their indices. */
 export interface SparseVector { indices: number[]; values: number[] }
 /** A text that takes the place of a vector; see `Database.registerEmbedder()`. */
@@ -35,7 +35,7 @@ export type NamedVector = Vector | { [name: string]: Vector };
 export type HalfArray =
   ArrayBufferView & { readonly length: number; readonly [Symbol.toStringTag]: 'Float16Array' };
 /** The vectors of several points: a list, or one array with all vectors one after another. */
-export type VectorColumn = readonly Vector[] | Float32Array | HalfArray | Uint8Array;
+export type VectorColumn = readonly Vector[] | Float32Array | HalfArray | Uint8Array | Int8Array;
 /** Points in columns: element i of each column belongs to point i. */
 export interface Columns {
   ids: PointIds;

@@ -4,7 +4,7 @@ import { checkConditions } from './json.js';
 import type { BlobArray } from './native.js';
 import type { Columns, HalfArray, PointIds, VectorColumn } from './values.js';
 
-type Numbers = readonly number[] | Float32Array | Uint8Array;
+type Numbers = readonly number[] | Float32Array | Uint8Array | Int8Array;
 
 /** The arrays of a request. The message refers to their rows: `{"blob": 0, "row": 3}`. */
 export class Blobs {
@@ -56,9 +56,13 @@ function withFixedSize(array: BlobArray): BlobArray {
   return resizable ? Uint8Array.prototype.slice.call(array) : array;  // slice() of a Buffer does not copy
 }
 
+function isTyped(value: unknown): value is Float32Array | Uint8Array | Int8Array {
+  return value instanceof Float32Array || value instanceof Uint8Array || value instanceof Int8Array;
+}
+
 /** Whether the value is a vector. Others are sent as they are, and the library says what is wrong. */
 function isNumbers(value: unknown): value is Numbers {
-  if (value instanceof Float32Array || value instanceof Uint8Array) return value.length > 0;
+  if (isTyped(value)) return value.length > 0;
   if (!Array.isArray(value) || value.length === 0) return false;
   for (const each of value) if (typeof each !== 'number') return false;
   return true;
@@ -147,7 +151,7 @@ function isHalfArray(column: ArrayBufferView): column is HalfArray {
 
 /** Returns a typed array in a form that the library reads. Only other types are copied. */
 function blobArray(column: Exclude<VectorColumn, readonly unknown[]>): BlobArray {
-  if (column instanceof Float32Array || column instanceof Uint8Array) return column;
+  if (isTyped(column)) return column;
   if (isHalfArray(column)) return new Uint16Array(column.buffer, column.byteOffset, column.length);
   return Float32Array.from(column);
 }

@@ -60,7 +60,7 @@ class _CollectionWrites:
         Args:
             id_column: The column of a whole table that has the ids.
             ids: One id for each point. If an id occurs several times, its last point is kept.
-            vectors: One row for each point. A NumPy array of the type float32, float16 or uint8 is
+            vectors: One row for each point. A NumPy array of the type float32, float16, uint8 or int8 is
                 not copied. For named vectors, a dictionary: `{"image": array, "text": array}`.
                 Sparse vectors are dictionaries with the values that are not zero, such as
                 `{3: 0.5, 17: 2.0}`, and multi-vectors are two-dimensional arrays.

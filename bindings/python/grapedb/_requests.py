@@ -27,7 +27,7 @@ from .filters import WITH_SEVERAL_FORMS, Field, Filter, FilterLike, filter_json,
 
 T = TypeVar("T")
 
-_VECTOR_TYPES = tuple(np.dtype(name) for name in ("float32", "float16", "uint8"))
+_VECTOR_TYPES = tuple(np.dtype(name) for name in ("float32", "float16", "uint8", "int8"))
 #: The smallest number that becomes infinite as a float32.
 _FLOAT32_END = 2.0**128 - 2.0**103
 #: Members of requests whose order has no meaning, so they can be sets.

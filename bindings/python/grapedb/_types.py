@@ -40,8 +40,8 @@ Prefetch: TypeAlias = Mapping[str, Any] | Iterable[Mapping[str, Any]]
 #: "none": when the operating system writes it.
 Durability: TypeAlias = Literal["full", "none"] | Mapping[Literal["group"], int]
 #: How vectors are compared. With "cosine" and "dot", a higher score is nearer, with "euclid" (or
-#: "l2") and "manhattan" a lower one.
-Distance: TypeAlias = Literal["cosine", "dot", "euclid", "l2", "manhattan"]
+#: "l2"), "manhattan" and "hamming" a lower one. "hamming" counts the bits that differ in vectors of bytes.
+Distance: TypeAlias = Literal["cosine", "dot", "euclid", "l2", "manhattan", "hamming"]
 #: Types of payload indexes.
 FieldType: TypeAlias = Literal["keyword", "integer", "float", "bool", "datetime", "uuid", "geo", "text"]
 #: Parts of a payload to return: all, none, the given paths, or {"exclude": paths}.
@@ -56,7 +56,7 @@ class VectorParams(TypedDict, total=False):
 
     dim: int
     distance: Distance
-    datatype: Literal["float32", "float16", "uint8", "turbo4", "turbo8", "turbo16"]
+    datatype: Literal["float32", "float16", "uint8", "int8", "turbo4", "turbo8", "turbo16"]
     memory: Literal["cached", "pinned", "cold"]
     model: str
     #: How exact the vectors are that searches keep in memory: docs/quantization.md.

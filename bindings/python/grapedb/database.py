@@ -109,7 +109,8 @@ class Database:
 
         Args:
             distance: How vectors are compared. With "cosine" and "dot", a higher score is nearer,
-                with "euclid" (or "l2") and "manhattan" a lower one.
+                with "euclid" (or "l2"), "manhattan" and "hamming" a lower one. "hamming" counts the bits
+                that differ; `dim` is then the number of bytes.
             model: The model that computes the vectors. Texts for other models are refused. If it is
                 registered, or is "local", it gives `dim`.
             text_field: With `model`: the payload field for `Collection.upsert_texts()` and `Collection.ask()`.

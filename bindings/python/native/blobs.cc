@@ -12,6 +12,7 @@ uint32_t element_type(const Py_buffer& view) {
     if (std::strcmp(format, "f") == 0) return GRAPE_F32;
     if (std::strcmp(format, "e") == 0) return GRAPE_F16;
     if (std::strcmp(format, "B") == 0) return GRAPE_U8;
+    if (std::strcmp(format, "b") == 0) return GRAPE_I8;
     const bool is_integer = std::strcmp(format, "Q") == 0 || std::strcmp(format, "L") == 0;
     return is_integer && view.itemsize == 8 ? GRAPE_U64 : 0;
 }

@@ -20,7 +20,7 @@ export interface Callbacks {
 type Argument = number | string | ArrayBufferView | undefined;
 
 /** As in grape.h. */
-const TYPES = { Float32Array: 1, Uint16Array: 2, Uint8Array: 3, BigUint64Array: 4 };
+const TYPES = { Float32Array: 1, Uint16Array: 2, Uint8Array: 3, BigUint64Array: 4, Int8Array: 7 };
 const encoder = new TextEncoder();
 
 /** Node.js cannot fetch files. An import of node:fs would disturb bundlers. */

@@ -343,7 +343,8 @@ Status GraphBuild::write() {
     GRAPE_TRY(segment->check_all());
     Status measured = index::recall::measure_recall(*segment, vectors_->distinct(), sample_,
                                                     collection_->recall(), stop_);
-    if (measured.code() == base::Code::cancelled && linked_ > services_.sizes.draft_nodes_min / 8) {
+    if (measured.code() == base::Code::cancelled &&
+        linked_ > services_.sizes.draft_nodes_min / 256) {
         GRAPE_TRY(file_.enter_draft());
     }
     return measured;

@@ -37,6 +37,8 @@ struct GraphPlan {
     // Whether it waits for the same collection. The build then ends with Code::cancelled instead,
     // if another one would have to follow it and much of its work is still to do. May be empty.
     std::function<bool()> may_give_way = {};
+    // Called whenever an index or a draft has been registered.
+    std::function<void()> on_saved = [] {};
 
     base::Result<CurrentVector> current(const snapshot::Services& services) const {
         return CurrentVector::find(services, collection, vector_id);

@@ -30,7 +30,7 @@ DraftKind kind_of_draft(const storage::SegmentRecord& draft) {
 // Closing waits for the last draft, so that one must be worth its size, and not huge.
 bool is_draft_due(const snapshot::Sizes& sizes, uint64_t saved, uint64_t linked, bool ends) {
     const uint64_t least = sizes.draft_nodes_min, unsaved = linked - std::min(linked, saved);
-    if (ends) return unsaved > std::max(least / 8, linked / 32) && linked / 64 <= least;
+    if (ends) return unsaved > std::max(least / 256, linked / 32) && linked / 64 <= least;
     return unsaved >= std::max(least, saved / 2);
 }
 

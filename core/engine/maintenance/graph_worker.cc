@@ -7,6 +7,7 @@
 #include "core/base/nomem.h"
 #include "core/engine/maintenance/index_marks.h"
 #include "core/engine/maintenance/partition_build.h"
+#include "core/engine/maintenance/recall_check.h"
 #include "core/engine/maintenance/tenant_build.h"
 
 namespace grape::engine::maintenance {
@@ -84,21 +85,35 @@ void GraphWorker::wake() {
 void GraphWorker::schedule(uint32_t collection, bool is_import) {
     const base::MutexLock lock(mutex_);
     if (!enabled_) return;
-    if (!waiting_.contains(collection)) wake_.notify_all();
-    Waiting& waiting = waiting_[collection];
-    waiting.changed = true;
+    Waiting& waiting = add_waiting(collection);
     waiting.changed_us = services_.clock->monotonic_us();
     if (is_import) {
         if (waiting.import_end_us == 0) waiting.import_end_us = waiting.changed_us + kImportWaitUs;
         waiting.start_us = std::max(
             waiting.start_us, std::min(waiting.changed_us + kImportGapUs, waiting.import_end_us));
     }
-    if (threaded_) return;
+}
+
+void GraphWorker::schedule_check(uint32_t collection) {
+    const base::MutexLock lock(mutex_);
+    if (enabled_) add_waiting(collection);
+}
+
+GraphWorker::Waiting& GraphWorker::add_waiting(uint32_t collection) {
+    const auto [place, is_new] = waiting_.try_emplace(collection);
+    Waiting& waiting = place->second;
+    if (is_new) {
+        waiting.start_us = delay_.not_before_us();
+        wake_.notify_all();
+    }
+    waiting.changed = true;
+    if (threaded_) return waiting;
     // If the thread does not start, the next commit tries again.
     const auto next_step = [this, last = uint32_t{0}]() mutable { return step(last); };
     const auto body = [this] { loop(); };
     thread_.join();
     threaded_ = thread_.start("grape-graph", body, next_step).ok();
+    return waiting;
 }
 
 void GraphWorker::on_published(const commit::StagedCommit& staged) noexcept {
@@ -138,6 +153,7 @@ void GraphWorker::run_task(const Task& task) {
     end_task(task, base::catch_nomem([&] {
                  const auto is_awaited = [this] { return optimizing_ != 0; };
                  const auto is_next = [&] { return optimized_ == task.collection; };
+                 GRAPE_TRY(check_recall(services_, task.collection, stop));
                  return update({task.collection, 0, is_awaited, is_next}, percent, stop);
              }));
 }
@@ -222,6 +238,7 @@ Status GraphWorker::update(GraphPlan plan, uint64_t percent, const std::function
     const base::MutexLock build(build_mutex_);
     std::vector<uint32_t> due, all;
     counts_.collection = collection;
+    plan.on_saved = [this] { delay_.note_progress(); };
     bool in_files = false, cleans = percent == 0;
     {
         const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
@@ -232,6 +249,8 @@ Status GraphWorker::update(GraphPlan plan, uint64_t percent, const std::function
             const IndexChoice choice{services_.sizes, *found->collection, *shard, vector};
             if (choice.is_graph_due(percent)) due.push_back(found->collection->vector(vector).id);
         }
+        if (percent != 0 && is_index_due(services_.sizes, *found->collection, *shard, percent))
+            delay_.note_start(shard->rows.live());
         all = found->collection->vector_ids();
         in_files = shard->unflushed_bytes == 0;
         cleans = cleans || has_obsolete_index(services_.sizes, *found->collection, *shard);

@@ -10,6 +10,7 @@
 
 #include "core/base/thread.h"
 #include "core/engine/maintenance/background.h"
+#include "core/engine/maintenance/build_delay.h"
 #include "core/engine/maintenance/graph_build.h"
 #include "core/engine/maintenance/unused_indexes.h"
 
@@ -19,7 +20,10 @@ class GraphWorker final : public commit::CommitObserver {
   public:
     GraphWorker(snapshot::Services& services, commit::CommitQueue& commit_queue,
                 Background& background)
-        : services_(services), commit_queue_(commit_queue), background_(background) {}
+        : services_(services),
+          commit_queue_(commit_queue),
+          background_(background),
+          delay_(services) {}
 
     // Allows background builds.
     void start() GRAPE_EXCLUDES(mutex_);
@@ -32,6 +36,8 @@ class GraphWorker final : public commit::CommitObserver {
     void wake() GRAPE_EXCLUDES(mutex_);
     // Schedules a check of the collection, whose settings have changed or whose graph is damaged.
     void schedule(uint32_t collection, bool is_import = false) GRAPE_EXCLUDES(mutex_);
+    // Schedules a check of the recall of its searches.
+    void schedule_check(uint32_t collection) GRAPE_EXCLUDES(mutex_);
     void on_published(const commit::StagedCommit& staged) noexcept override GRAPE_EXCLUDES(mutex_);
     // Cancels a running background build; none starts until resume().
     void pause() GRAPE_EXCLUDES(mutex_);
@@ -56,6 +62,7 @@ class GraphWorker final : public commit::CommitObserver {
         bool idle = false;
     };
 
+    Waiting& add_waiting(uint32_t collection) GRAPE_REQUIRES(mutex_);
     void loop() GRAPE_EXCLUDES(mutex_);
     std::chrono::milliseconds step(uint32_t& last) GRAPE_EXCLUDES(mutex_);
     void run_task(const Task& task) GRAPE_EXCLUDES(mutex_);
@@ -78,6 +85,7 @@ class GraphWorker final : public commit::CommitObserver {
     snapshot::Services& services_;
     commit::CommitQueue& commit_queue_;
     Background& background_;
+    BuildDelay delay_;
     GraphCounts counts_;
     base::Thread thread_;
     base::Mutex build_mutex_;              // locked before mutex_

@@ -66,6 +66,7 @@ Result<bool> IndexFile::enter(const Place& place) {
     owns_file_ = !is_staged || (!entered.ok() && commit_queue_.health().ok());
     GRAPE_TRY(entered);
     for (const uint64_t file : old_files) services_.files->delete_when_unused(file);
+    if (is_staged) plan_.on_saved();
     return is_staged;
 }
 

@@ -48,6 +48,31 @@ void keep_largest(query::Example& example, size_t count) {
     example.values.resize(kept);
 }
 
+// Takes each bit from the weighted average of the examples. A tie gives the bit of the first one.
+template <typename Plain>
+std::vector<float> average_bits(const std::vector<Plain>& positive,
+                                const std::vector<Plain>& negative, vector::Datatype type) {
+    const int64_t ups = std::ssize(positive), downs = std::max<int64_t>(std::ssize(negative), 1);
+    std::vector<float> out(positive.front().values.size());
+    for (size_t i = 0; i < out.size(); ++i) {
+        int byte = 0;
+        for (int bit = 1; bit < 256; bit *= 2) {
+            const auto sign = [&](const Plain& each) {
+                return (static_cast<int>(std::clamp(each.values[i], -128.0F, 255.0F)) & bit) != 0
+                           ? 1
+                           : -1;
+            };
+            int64_t votes = 0;
+            for (const Plain& each : positive) votes += 2 * downs * sign(each);
+            for (const Plain& each : negative) votes -= ups * sign(each);
+            if ((votes != 0 ? votes : sign(positive.front())) > 0) byte |= bit;
+        }
+        out[i] =
+            static_cast<float>(type == vector::Datatype::i8 ? static_cast<int8_t>(byte) : byte);
+    }
+    return out;
+}
+
 }  // namespace
 
 query::VectorField vector_field(const snapshot::Collection& collection, uint32_t number) {
@@ -178,9 +203,6 @@ Result<query::Example> ExampleReader::encode(Plain plain) const {
         keep_largest(out, dimensions_max_);
         return out;
     }
-    if (field_.shape.datatype == vector::Datatype::u8) {  // an average can be out of range
-        for (float& value : plain.values) value = std::clamp(value, 0.0F, 255.0F);
-    }
     return query::dense_example(field_, plain.values);
 }
 
@@ -212,11 +234,15 @@ Result<query::Example> ExampleReader::average(const request::Recommend& request,
     const float down = negative.empty() ? 0.0F : -1.0F / static_cast<float>(negative.size());
     Plain out;
     if (field_.shape.kind == VectorKind::multi) {
+        // The negation of a byte of bits has all of them flipped.
+        const float mirror = field_.distance != vector::Distance::hamming    ? -0.0F
+                             : field_.shape.datatype == vector::Datatype::i8 ? -1.0F
+                                                                             : 255.0F;
         for (const Plain& each : positive) {
             out.values.insert(out.values.end(), each.values.begin(), each.values.end());
         }
         for (const Plain& each : negative) {
-            for (const float value : each.values) out.values.push_back(-value);
+            for (const float value : each.values) out.values.push_back(mirror - value);
         }
         return encode_checked(std::move(out), at);
     }
@@ -230,6 +256,8 @@ Result<query::Example> ExampleReader::average(const request::Recommend& request,
         }
         return encode_checked(std::move(out), at);
     }
+    if (field_.distance == vector::Distance::hamming)
+        return encode({average_bits(positive, negative, field_.shape.datatype), {}});
     out.values.resize(field_.shape.dim);
     for (size_t i = 0; i < out.values.size(); ++i) {
         for (const Plain& each : positive) out.values[i] += each.values[i] * up;

@@ -209,9 +209,16 @@ query::StageSource stage_source(const snapshot::Services& services,
                                 const snapshot::ShardSnapshot& shard) {
     const auto space_of = [&services, &shard](uint32_t number) {
         query::SearchSpace space = search_space(shard, number);
-        space.on_damage = [&services, &shard] {
-            services.on_damaged_graph(shard.collection().number());
+        space.on_need = [&services, &shard](query::SearchSpace::Need need) {
+            const bool is_check = need == query::SearchSpace::Need::check;
+            (is_check ? services.on_check_due
+                      : services.on_damaged_graph)(shard.collection().number());
         };
+        const snapshot::VectorSegments& segments = shard.state().vectors[number];
+        if (services.on_check_due && shard.published() && (segments.graph || segments.partitions)) {
+            space.watch = segments.watch.get();
+            space.clock = services.clock;
+        }
         return space;
     };
     return {shard, space_of, *services.clock};

@@ -78,6 +78,7 @@ void decode_settings(const std::string& stored, request::CollectionConfig& confi
 // An unknown setting has no effect.
 vector::codes::Packing packing_of(const request::VectorParams& vector,
                                   const request::CollectionConfig& config) {
+    if (vector.distance == vector::Distance::hamming) return vector::codes::Packing::none;
     const std::optional<base::JsonValue>& given =
         vector.quantization_config ? vector.quantization_config : config.quantization_config;
     if (!given) {

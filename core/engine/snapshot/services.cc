@@ -102,6 +102,11 @@ base::Status Services::require_version_0_4() {
     return set_flag(directory, &storage::directory::Identity::needs_version_0_4, needs_version_0_4);
 }
 
+base::Status Services::require_version_for(vector::Datatype type, vector::Distance distance) {
+    if (vector::needs_version_0_5(type, distance)) return require_payload_files();
+    return vector::is_packed(type) ? require_version_0_4() : base::Status();
+}
+
 base::Status Services::require_payload_files() {
     return set_flag(directory, &storage::directory::Identity::has_payload_files, has_payload_files);
 }

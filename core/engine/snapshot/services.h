@@ -52,6 +52,8 @@ struct Services {
     std::function<void(uint32_t collection, const ShardState& shard)> on_load;
     // Called on any thread that finds a graph of the collection damaged. Set like `on_load`.
     std::function<void(uint32_t collection)> on_damaged_graph = [](uint32_t) {};
+    // The same if the recall of searches can be checked. Empty without background work.
+    std::function<void(uint32_t collection)> on_check_due;
     std::atomic<uint64_t> last_file_number{0};
     std::atomic<uint64_t> unflushed_bytes{0};  // vectors waiting for a flush; an upper bound
     // Deleted keys and their values that the tables of the store may still contain.
@@ -95,6 +97,8 @@ struct Services {
     base::Status require_version_0_4();
     // The same for version 0.4, before the first payload file.
     base::Status require_payload_files();
+    // Makes the versions refuse the database that do not know such vectors.
+    base::Status require_version_for(vector::Datatype type, vector::Distance distance);
 };
 
 }  // namespace grape::engine::snapshot

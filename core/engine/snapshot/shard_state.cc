@@ -1,6 +1,7 @@
 #include "core/engine/snapshot/shard_state.h"
 
 #include "core/index/unindexed/unindexed_search.h"
+#include "core/query/watch/recall_watch.h"
 
 namespace grape::engine::snapshot {
 
@@ -14,6 +15,10 @@ storage::SegmentRecord PartitionState::record() const {
             versions.last,
             versions.after,
             index->curve().encode()};
+}
+
+std::shared_ptr<query::RecallWatch> VectorSegments::make_watch() {
+    return std::make_shared<query::RecallWatch>();
 }
 
 const index::SegmentView* VectorSegments::find(uint32_t segment_id) const {

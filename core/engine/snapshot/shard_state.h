@@ -28,6 +28,10 @@ namespace grape::index::unindexed {
 class UnindexedVectors;
 }
 
+namespace grape::query {
+class RecallWatch;
+}
+
 namespace grape::engine::snapshot {
 
 struct PartitionState {
@@ -55,6 +59,9 @@ struct VectorSegments {
     // Whether there was an approximate search since the last build. A bulk load without searches
     // needs neither codes nor partitions. Shared by all snapshots of the shard.
     std::shared_ptr<std::atomic<bool>> is_searched = std::make_shared<std::atomic<bool>>(false);
+    // Shared by all snapshots of the shard.
+    std::shared_ptr<query::RecallWatch> watch = make_watch();
+    static std::shared_ptr<query::RecallWatch> make_watch();
     // Sparse vectors only. Shared by all snapshots of the shard.
     std::shared_ptr<index::sparse::SegmentIndexes> sparse =
         std::make_shared<index::sparse::SegmentIndexes>();

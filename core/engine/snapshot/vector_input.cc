@@ -61,8 +61,12 @@ Status check_vector(const Collection& collection, uint32_t number, std::span<con
                     const std::string& path) {
     const storage::VectorRecord& record = collection.vector(number);
     if (values.size() != record.size) {
-        return Status::make_invalid(path, ": ", describe(collection, record), " has ", record.size,
-                                    " dimensions, got ", values.size())
+        return Status::make_invalid(
+                   path, ": ", describe(collection, record), " has ", record.size,
+                   " dimensions, got ", values.size(),
+                   record.distance == vector::Distance::hamming
+                       ? "; with the Hamming distance, a dimension is a byte of 8 bits"
+                       : "")
             .because(base::Reason::wrong_dimension, record.size, values.size());
     }
     size_t position = 0;
@@ -71,11 +75,17 @@ Status check_vector(const Collection& collection, uint32_t number, std::span<con
             return {};
         case vector::Check::not_finite:
             return Status::make_invalid(path, "[", position, "]: NaN and infinity are not allowed");
+        case vector::Check::not_whole:
+            return Status::make_invalid(path, "[", position, "]: ", values[position],
+                                        " is not a whole number, but ",
+                                        describe(collection, record), " has the datatype ",
+                                        vector::datatype_name(record.datatype));
         case vector::Check::out_of_range:
             return Status::make_invalid(
                 path, "[", position, "]: ", values[position],
                 " does not fit the vector's datatype ", vector::datatype_name(record.datatype),
                 record.datatype == vector::Datatype::u8    ? " (0 to 255)"
+                : record.datatype == vector::Datatype::i8  ? " (-128 to 127)"
                 : record.datatype == vector::Datatype::f16 ? " (-65504 to 65504)"
                                                            : " (-1e38 to 1e38)");
     }

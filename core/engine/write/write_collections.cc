@@ -89,9 +89,10 @@ Status check_settings(const std::string& stored) {
 
 // Version 0.3 would report these settings as damage.
 Status allow_new_settings(commit::StagedCommit& staged, const request::CollectionConfig& config) {
-    const auto is_packed = [](const auto& each) { return vector::is_packed(each.datatype); };
-    if (std::ranges::any_of(config.vectors, is_packed) || config.recall ||
-        config.vector_index > request::VectorIndex::automatic || config.result_cache_bytes > 0U)
+    for (const request::VectorParams& each : config.vectors)
+        GRAPE_TRY(staged.services().require_version_for(each.datatype, each.distance));
+    if (config.recall || config.vector_index > request::VectorIndex::automatic ||
+        config.result_cache_bytes > 0U)
         return staged.services().require_version_0_4();
     if (!config.strict_mode_config) return {};
     for (const auto* name :

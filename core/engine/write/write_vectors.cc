@@ -24,9 +24,8 @@ bool comes_before(const storage::VectorRecord& a, const storage::VectorRecord& b
 Result<commit::StagedShard*> change_vectors(commit::StagedCommit& staged,
                                             const snapshot::CollectionState& old,
                                             storage::CollectionRecord record) {
-    const auto is_packed = [](const auto& each) { return vector::is_packed(each.datatype); };
-    if (std::ranges::any_of(record.vectors, is_packed))
-        GRAPE_TRY(staged.services().require_version_0_4());
+    for (const storage::VectorRecord& each : record.vectors)
+        GRAPE_TRY(staged.services().require_version_for(each.datatype, each.distance));
     GRAPE_ASSIGN(commit::StagedShard * shard, staged.shard(old));
     GRAPE_ASSIGN(shard->collection, snapshot::Collection::make(std::move(record)));
     shard->state->change_vectors(*old.collection, *shard->collection, staged.writer());

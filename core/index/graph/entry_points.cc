@@ -45,7 +45,8 @@ class Survey {
   private:
     float length_of(uint32_t distance) const {
         using vector::codes::CodeMeasure;
-        if (measure_ == CodeMeasure::squares) return std::sqrt(static_cast<float>(distance));
+        if (measure_ == CodeMeasure::squares || measure_ == CodeMeasure::bits)
+            return std::sqrt(static_cast<float>(distance));
         if (measure_ == CodeMeasure::differences) return static_cast<float>(distance);
         return vector::codes::float_of_distance(distance);
     }

@@ -68,6 +68,7 @@ CodeMeasure GraphShape::measure() const {
 }
 
 CodeMeasure GraphShape::node_measure() const {
+    if (has_bits()) return CodeMeasure::bits;
     if (distance == Distance::manhattan) {
         return has_floats ? CodeMeasure::float_manhattan : CodeMeasure::differences;
     }
@@ -88,7 +89,7 @@ float stored_norm(const GraphShape& shape, const uint8_t* stored, std::vector<fl
 CodeScale::CodeScale(const GraphShape& shape, Parameters parameters)
     : shape_(shape), parameters_(std::move(parameters)) {
     per_step_ = std::clamp(1 / parameters_.step, kSmallest, kLargest);
-    if (shape.distance != Distance::manhattan && !shape.has_floats) {
+    if (shape.distance != Distance::manhattan && !shape.has_exact_codes()) {
         rotation_ = std::make_shared<const vector::codes::Rotation>(shape.dim);
     }
 }
@@ -109,7 +110,7 @@ void CodeScale::rotate(std::span<float> values) const {
 // product.
 void CodeScale::prepare(const uint8_t* stored, std::span<float> out) const {
     vector::decode(stored, shape_.datatype, out);
-    if (shape_.datatype == Datatype::u8 && shape_.distance == Distance::cosine) {
+    if (vector::is_byte(shape_.datatype) && shape_.distance == Distance::cosine) {
         const double norm = std::sqrt(sum_of_squares(out));
         for (float& value : out) value = norm > 0 ? static_cast<float>(value / norm) : 0;
     }
@@ -118,7 +119,7 @@ void CodeScale::prepare(const uint8_t* stored, std::span<float> out) const {
 
 CodeScale CodeScale::train(const GraphShape& shape, base::Bytes sample, float norm_max,
                            float width) {
-    if (shape.has_floats) return {shape, {1, 0, 0, std::vector<float>(shape.dim)}};
+    if (shape.has_exact_codes()) return {shape, {1, 0, 0, std::vector<float>(shape.dim)}};
     const CodeScale plain(shape, {});
     const size_t dim = shape.dim;
     const size_t count = std::min(sample.size() / shape.row_bytes(), kSampleValuesMax / dim + 1);
@@ -164,6 +165,11 @@ bool CodeScale::is_valid(const GraphShape& shape, const Parameters& parameters) 
            std::all_of(parameters.centres.begin(), parameters.centres.end(), fine);
 }
 
+void CodeScale::copy_bits(const void* vector, uint8_t* code) const {
+    std::memcpy(code, vector, shape_.dim);
+    std::memset(code + shape_.dim, 0, shape_.code_bytes() - shape_.dim);
+}
+
 void CodeScale::put_code(std::span<const float> values, uint8_t* code) const {
     const size_t used = shape_.has_floats ? values.size_bytes() : values.size();
     if (shape_.has_floats) {
@@ -187,6 +193,10 @@ bool CodeScale::prepare_stored(const uint8_t* stored, std::vector<float>& scratc
 }
 
 bool CodeScale::encode(const uint8_t* stored, uint8_t* code, std::vector<float>& scratch) const {
+    if (shape_.has_bits()) {
+        copy_bits(stored, code);
+        return true;
+    }
     const bool fits = prepare_stored(stored, scratch);
     put_code(scratch, code);
     return fits;
@@ -208,9 +218,13 @@ double CodeScale::link_weight(const uint8_t* code) const {
 
 CodeScale::QueryFacts CodeScale::encode_query(const void* query, uint8_t* code,
                                               std::vector<float>& scratch) const {
+    if (shape_.has_bits()) {
+        copy_bits(query, code);
+        return {};
+    }
     scratch.resize(shape_.code_dims());
     const std::span<float> values(scratch.data(), shape_.dim);
-    if (shape_.datatype == Datatype::u8) {
+    if (vector::is_byte(shape_.datatype)) {
         prepare(static_cast<const uint8_t*>(query), values);
     } else {
         std::memcpy(values.data(), query, values.size_bytes());
@@ -269,6 +283,7 @@ double CodeScale::float_reach(float key) const {
 // an error of variance 4 D / 6. Vectors more than three standard deviations beyond that need no
 // exact score.
 double CodeScale::reach(float key, const QueryFacts& facts) const {
+    if (shape_.has_bits()) return key;
     if (shape_.has_floats) return float_reach(key);
     const double dims = shape_.code_dims();
     if (shape_.distance == Distance::manhattan) return key * facts.key_factor + dims / 6 + blur(0);
@@ -282,7 +297,7 @@ double CodeScale::reach(float key, const QueryFacts& facts) const {
 
 double CodeScale::blur(double distance) const {
     constexpr double kDeviations = 3;
-    if (shape_.has_floats) return 0;
+    if (shape_.has_exact_codes()) return 0;
     const double squares = shape_.distance == Distance::manhattan ? 0 : distance;
     return kDeviations * rounding_deviation(squares, shape_.code_dims());
 }

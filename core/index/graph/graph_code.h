@@ -7,12 +7,12 @@
 // between codes approximate distances between vectors. Manhattan distance is used as it is; the
 // others are converted to Euclidean distance. For these, vectors are rotated first
 // (core/vector/codes/rotation.h), so that all dimensions have a similar range:
-//   cosine     Vectors have length 1 (u8 vectors are normalised for the code only).
+//   cosine     Vectors have length 1 (vectors of bytes are normalised for the code only).
 //   dot        Extra dimensions make all vectors equally long: they share
 //              sqrt(norm_max^2 - |x|^2) almost evenly, in whole steps. Queries have 0 there and
 //              are scaled to length query_norm, which does not change the order of the results.
 // If one step cannot describe the vectors, codes are the f32 values themselves, without rotation or
-// extra dimensions (GraphShape::has_floats).
+// extra dimensions (GraphShape::has_floats). With the Hamming distance, they are the stored bytes.
 // Invariants: a vector has the same code on every CPU.
 // Immutable.
 #pragma once
@@ -37,6 +37,9 @@ struct GraphShape {
     uint32_t dim = 0;
     bool has_floats = false;  // whether codes have an f32 for each dimension instead of a byte
 
+    bool has_bits() const { return distance == vector::Distance::hamming; }
+    // Whether codes are the vectors themselves, so that their distances have no error.
+    bool has_exact_codes() const { return has_floats || has_bits(); }
     size_t row_bytes() const { return vector::row_bytes(datatype, dim); }
     // The dot product needs extra dimensions, see above. With at least kMore of them, their values
     // are small enough for the step that the other dimensions use.
@@ -101,6 +104,7 @@ class CodeScale {
     const Parameters& parameters() const { return parameters_; }
 
   private:
+    void copy_bits(const void* vector, uint8_t* code) const;
     void put_code(std::span<const float> values, uint8_t* code) const;
     QueryFacts finish_query(std::vector<float>& rotated, uint8_t* code) const;
     double float_reach(float key) const;

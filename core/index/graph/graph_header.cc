@@ -105,7 +105,8 @@ uint32_t GraphHeader::version() const {
 bool GraphHeader::has_shape(const GraphShape& shape) const {
     return vector == shape.vector && datatype == static_cast<uint32_t>(shape.datatype) &&
            distance == static_cast<uint32_t>(shape.distance) && dim == shape.dim &&
-           code_bytes == shape.code_bytes();
+           code_bytes == shape.code_bytes() &&
+           (!shape.has_bits() || (has_floats | packing | neighbours.bits | sketch_rows) == 0);
 }
 
 bool GraphHeader::is_sane() const {

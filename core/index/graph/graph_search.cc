@@ -8,6 +8,7 @@
 #include "core/index/graph/graph_nodes.h"
 #include "core/index/graph/neighbour_search.h"
 #include "core/index/graph/query_sample.h"
+#include "core/index/packing/missed_share.h"
 #include "core/vector/codes/code_encode.h"
 
 namespace grape::index::graph {
@@ -20,7 +21,7 @@ struct SearchScratch {
     BeamScratch beam;
     std::vector<GraphCandidate> candidates;
     std::vector<uint32_t> distances;  // one for each candidate
-    std::vector<float> keys;
+    std::vector<float> keys;          // of the candidates that have exact scores
 
     size_t heap_bytes() const {
         return beam.heap_bytes() + candidates.capacity() * sizeof(GraphCandidate) +
@@ -352,10 +353,11 @@ Status offer_copies(const GraphSegment& segment, const GraphQuery& query, uint32
 Status score_piece(const GraphSegment& segment, const GraphQuery& query,
                    std::span<const GraphCandidate> piece, SearchScratch& scratch,
                    GraphReply* reply) {
-    scratch.keys.resize(piece.size());
-    GRAPE_TRY(query.exact_keys(piece, scratch.keys));
+    scratch.keys.resize(scratch.keys.size() + piece.size());
+    const std::span<float> keys = std::span(scratch.keys).last(piece.size());
+    GRAPE_TRY(query.exact_keys(piece, keys));
     for (size_t i = 0; i < piece.size(); ++i) {
-        const float key = scratch.keys[i];
+        const float key = keys[i];
         if (key > query.top->bound()) continue;
         GRAPE_TRY(offer(query, {key, piece[i].row}, reply));
         if (segment.has_copies())
@@ -370,6 +372,7 @@ Status score_candidates(const GraphSegment& segment, const GraphQuery& query, co
                         SearchScratch& scratch, GraphReply* reply) {
     scratch.candidates.clear();
     scratch.distances.clear();
+    scratch.keys.clear();
     Selection selection(segment, query);
     scratch.beam.pool.each_answer([&](uint32_t distance, uint32_t node) {
         if (segment.has_copies()) node = selection.first_of(node);
@@ -449,6 +452,18 @@ uint64_t effort_for_code(const GraphSegment& segment, const GraphQuery& query,
     return 1 + uint64_t{kFactorMax} * clipped / shape.dim;
 }
 
+// Packed codes estimate squared distances. With other measures, exact keys only give the order.
+double hidden_share(const GraphSegment& segment, const GraphQuery& query,
+                    const CodeScale::QueryFacts& facts, const SearchScratch& scratch) {
+    const bool has_squares = segment.shape().measure() == vector::codes::CodeMeasure::squares;
+    std::vector<packing::ScoredCandidate> scored(scratch.keys.size());
+    for (size_t i = 0; i < scored.size(); ++i) {
+        scored[i] = {segment.scale().reach(scratch.keys[i], facts) * (has_squares ? 1 : 1e-9),
+                     static_cast<double>(scratch.distances[i])};
+    }
+    return scored.empty() ? 0 : packing::missed_share(scored, query.k, scored.back().estimate);
+}
+
 Status search_with(const GraphSegment& segment, const GraphQuery& query, SearchScratch& scratch,
                    GraphReply* reply) {
     CodeScale::QueryFacts facts;
@@ -477,7 +492,15 @@ Status search_with(const GraphSegment& segment, const GraphQuery& query, SearchS
                    ? packer->reach(distance, beam.code)
                    : std::numeric_limits<double>::infinity();
     };
-    return score_candidates(segment, query, reach, scratch, reply);
+    GRAPE_TRY(score_candidates(segment, query, reach, scratch, reply));
+    // Without all exact scores, the last candidate was beyond the reach of the results.
+    const bool may_hide = packer != nullptr && query.missed_max < 1 && reply->full &&
+                          reply->scored == scratch.candidates.size();
+    if (may_hide && reply->sight == GraphReply::Sight::clear &&
+        hidden_share(segment, query, facts, scratch) > query.missed_max) {
+        reply->sight = GraphReply::Sight::blurred;
+    }
+    return {};
 }
 
 }  // namespace

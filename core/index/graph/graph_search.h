@@ -49,6 +49,7 @@ struct GraphQuery {
     // in ascending order; those without a node are skipped.
     const std::vector<uint32_t>* rows = nullptr;
     double deviations = 2.3;  // of sketches that rule out some of these rows; see SketchScan
+    double missed_max = 1;    // the share of the results that packed codes may hide
     ExactKeys exact_keys;
     TopK* top = nullptr;  // may already hold results, which reduce the number of exact scores
     StopToken stop = {};
@@ -65,7 +66,7 @@ struct GraphReply {
     enum class Sight : uint8_t {
         clear,
         // The codes could not tell the last candidate from the tenth, so nodes that were left out
-        // may be as near as the results.
+        // may be as near as the results. Or packed codes are likely to hide more than `missed_max`.
         blurred,
         blind,  // they could not even tell them from the query, so links cannot guide a search
     };

@@ -129,6 +129,7 @@ uint32_t GraphSegment::original_of(uint32_t node) const {
 }
 
 std::string_view GraphSegment::codes_name() const {
+    if (shape_.has_bits()) return "bits";
     if (shape_.has_floats) return "floats";
     return packer_ == nullptr || recall_.needs_full_codes ? "bytes" : "quantized";
 }
@@ -346,7 +347,7 @@ Status GraphSegment::verify_piece(uint32_t first, uint32_t size) const {
         const bool fits = std::all_of(code, code + shape_.code_bytes(), [](uint8_t value) {
             return value <= vector::codes::kCodeMax;
         });
-        if (!fits && !shape_.has_floats) return malformed("a code is too large");
+        if (!fits && !shape_.has_exact_codes()) return malformed("a code is too large");
         const uint8_t* block = view.bytes().data() + block_shape_.stride() * i;
         const uint8_t* links = block + block_shape_.links_at();
         const uint32_t linked = link_count(links, block_shape_.degree);

@@ -33,7 +33,8 @@ bool LinkChooser::is_one_cluster(const CandidatePool& pool, uint32_t tenth) cons
     constexpr size_t kSamples = 8;
     constexpr std::ptrdiff_t kNearMin = 3;
     const uint32_t half = pool.bound() / 2;  // the bound of a pool with free places is too large
-    if (measure_ != vector::codes::CodeMeasure::squares || half > tenth) return false;
+    using enum vector::codes::CodeMeasure;
+    if ((measure_ != squares && measure_ != bits) || half > tenth) return false;
     const size_t size = pool.answers();
     const uint8_t* codes[kSamples];
     uint32_t distances[kSamples];

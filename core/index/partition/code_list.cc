@@ -54,8 +54,7 @@ void Space::point_of_stored(const uint8_t* stored, Point& out) const {
 
 void Space::point_of_query(const void* query, Point& out) const {
     out.values.resize(dim());
-    vector::decode(query, shape_.datatype == Datatype::u8 ? Datatype::u8 : Datatype::f32,
-                   out.values);
+    vector::decode(query, vector::query_type(shape_.datatype), out.values);
     finish(out);
 }
 
@@ -67,7 +66,7 @@ void Space::finish(Point& point) const {
     point.is_clipped = !(squares < kMost * kMost);
     if (point.is_clipped) {
         for (float& value : point.values) value = std::clamp(value, -kMost, kMost);
-    } else if (is_cosine && shape_.datatype == Datatype::u8 && !point.is_zero) {
+    } else if (is_cosine && vector::is_byte(shape_.datatype) && !point.is_zero) {
         const float factor = 1 / std::sqrt(squares);
         for (float& value : point.values) value *= factor;
     }

@@ -28,9 +28,11 @@ struct Point {
 // The points and the codes of vectors of one shape.
 class Space {
   public:
-    // Codes estimate products, which say too little about the Manhattan distance.
+    // Codes estimate products, which say too little about the Manhattan distance. Vectors of bits
+    // are as small as codes.
     static bool suits(const FlatShape& shape) {
-        return shape.distance != vector::Distance::manhattan;
+        return shape.distance != vector::Distance::manhattan &&
+               shape.distance != vector::Distance::hamming;
     }
     explicit Space(const FlatShape& shape);
 

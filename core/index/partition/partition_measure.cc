@@ -84,8 +84,7 @@ class Probe {
 
 // The users of a recommender need not resemble its items, so products get other signs.
 void blend(const FlatShape& shape, std::vector<float>& values, const std::vector<float>& other) {
-    const bool flips =
-        shape.distance == vector::Distance::dot && shape.datatype != vector::Datatype::u8;
+    const bool flips = shape.distance == vector::Distance::dot && !vector::is_byte(shape.datatype);
     for (size_t d = 0; d < values.size(); ++d) {
         const float sign = flips && (d * 0x9E3779B9u >> 15 & 1) != 0 ? -1 : 1;
         values[d] = sign * (0.625F * values[d] + 0.375F * other[d]);

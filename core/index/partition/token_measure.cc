@@ -31,9 +31,7 @@ Result<std::vector<uint8_t>> make_tokens(const Space& space, const FindPlace& fi
         GRAPE_ASSIGN(const std::vector<float> third, values_of(space, find, own[2], i));
         for (size_t d = 0; d < values.size(); ++d) {
             values[d] += kShifts[i % std::size(kShifts)] * (other[d] - third[d]);
-            values[d] = shape.datatype == vector::Datatype::u8
-                            ? std::clamp(values[d], 0.0F, 255.0F)
-                            : std::clamp(values[d], -1e30F, 1e30F);
+            values[d] = std::clamp(values[d], -1e30F, 1e30F);
         }
         vector::encode_query(values, shape.datatype, shape.distance, &out[i * token_bytes]);
     }

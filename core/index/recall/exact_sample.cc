@@ -37,8 +37,7 @@ Result<ExactQuery> query_of(const DistinctVectors& vectors, uint32_t index) {
 }
 
 double squared_length(const graph::GraphShape& shape, const ExactQuery& query) {
-    const auto type =
-        shape.datatype == vector::Datatype::u8 ? shape.datatype : vector::Datatype::f32;
+    const vector::Datatype type = vector::query_type(shape.datatype);
     float out = 0;
     vector::score_block(type, Distance::dot)(query.vector.data(), query.vector.data(), 0, 1,
                                              shape.dim, &out);
@@ -48,7 +47,7 @@ double squared_length(const graph::GraphShape& shape, const ExactQuery& query) {
 // Whether vectors differ in length like the items of a recommender. Its queries are users, which
 // need not resemble any item.
 bool has_foreign_queries(const graph::GraphShape& shape, std::span<const ExactQuery> queries) {
-    if (shape.distance != Distance::dot || shape.datatype == vector::Datatype::u8) return false;
+    if (shape.distance != Distance::dot || vector::is_byte(shape.datatype)) return false;
     std::vector<double> squares;
     for (const ExactQuery& query : queries) squares.push_back(squared_length(shape, query));
     std::ranges::sort(squares);

@@ -87,7 +87,7 @@ base::Result<uint64_t> count_blurred(const graph::CodeScale& scale, const Distin
 
 base::Result<bool> keeps_order(const graph::CodeScale& scale, const DistinctVectors& vectors,
                                const ExactSample& sample, bool has_fast_layout) {
-    if (scale.shape().has_floats) return true;
+    if (scale.shape().has_exact_codes()) return true;
     // With the dot product, the blur depends on the longest vector, and is often wide.
     const bool allows_blur = has_fast_layout && scale.shape().distance != vector::Distance::dot;
     std::vector<Blur> typical, remote;

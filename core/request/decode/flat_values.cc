@@ -151,15 +151,17 @@ Status read(const FlatField& value, const Place& place, double& out) {
 
 Status read(const FlatField& value, const Place& place, vector::Distance& out) {
     using vector::Distance;
-    return read_enum(value.number<uint8_t>(), place.at,
-                     {Distance::cosine, Distance::dot, Distance::euclid, Distance::manhattan}, out);
+    return read_enum(
+        value.number<uint8_t>(), place.at,
+        {Distance::cosine, Distance::dot, Distance::euclid, Distance::manhattan, Distance::hamming},
+        out);
 }
 
 Status read(const FlatField& value, const Place& place, vector::Datatype& out) {
     using vector::Datatype;
     return read_enum(value.number<uint8_t>(), place.at,
                      {Datatype::f32, Datatype::f16, Datatype::u8, Datatype::turbo4,
-                      Datatype::turbo8, Datatype::turbo16},
+                      Datatype::turbo8, Datatype::turbo16, Datatype::i8},
                      out);
 }
 

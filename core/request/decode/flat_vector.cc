@@ -16,7 +16,7 @@ namespace {
 static_assert(std::endian::native == std::endian::little, "vectors are used in place");
 
 Status read_bytes(const fb::DenseVector& in, const FieldPath& at, VectorData& out) {
-    if (in.datatype() > fb::Datatype::U8) {
+    if (in.datatype() > fb::Datatype::U8 && in.datatype() != fb::Datatype::I8) {
         return unknown_kind(static_cast<uint64_t>(in.datatype()), FieldPath(at, "datatype"));
     }
     if (in.datatype() != fb::Datatype::UNSET) {

@@ -107,17 +107,15 @@ Status read(const Json& value, const Place& place, double& out) {
 
 Status read(const Json& value, const Place& place, vector::Distance& out) {
     GRAPE_ASSIGN(const size_t index,
-                 read_word(value, place.at, {"Cosine", "Dot", "Euclid", "Manhattan"}));
-    constexpr vector::Distance all[] = {vector::Distance::cosine, vector::Distance::dot,
-                                        vector::Distance::euclid, vector::Distance::manhattan};
-    out = all[index];
+                 read_word(value, place.at, {"Cosine", "Dot", "Euclid", "Manhattan", "Hamming"}));
+    out = static_cast<vector::Distance>(index + 1);
     return {};
 }
 
 Status read(const Json& value, const Place& place, vector::Datatype& out) {
-    GRAPE_ASSIGN(
-        const size_t index,
-        read_word(value, place.at, {"float32", "float16", "uint8", "turbo4", "turbo8", "turbo16"}));
+    GRAPE_ASSIGN(const size_t index,
+                 read_word(value, place.at,
+                           {"float32", "float16", "uint8", "turbo4", "turbo8", "turbo16", "int8"}));
     out = static_cast<vector::Datatype>(index + 1);
     return {};
 }

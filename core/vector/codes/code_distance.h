@@ -30,6 +30,7 @@ enum class CodeMeasure : uint8_t {
     float_manhattan,
     float_dot,
     float_inverted,
+    bits,  // the number of bits that differ; all 256 values of a byte are allowed
 };
 
 // Computes the distance between `query` and each of `count` codes. `bytes` is the padded size of a

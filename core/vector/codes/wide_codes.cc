@@ -9,20 +9,22 @@ namespace grape::vector::codes {
 namespace {
 
 template <Distance distance>
-void score_floats(const uint8_t* query, const uint8_t* const* rows, size_t count, size_t bytes,
-                  uint32_t* distances) {
+void score_exactly(const uint8_t* query, const uint8_t* const* rows, size_t count, size_t bytes,
+                   uint32_t* distances) {
     constexpr size_t kPrefetchBytes = 512;
     for (size_t i = 0; i < count; ++i) {
         for (size_t at = 0; at < std::min(bytes, kPrefetchBytes); at += kCodeLineBytes) {
             __builtin_prefetch(rows[i] + at);
         }
     }
-    const ScoreBlock kernel = score_block(Datatype::f32, distance);
+    constexpr Datatype type = distance == Distance::hamming ? Datatype::u8 : Datatype::f32;
+    const ScoreBlock kernel = score_block(type, distance);
     for (size_t i = 0; i < count; ++i) {
         float score = 0;
-        kernel(query, rows[i], 0, 1, bytes / sizeof(float), &score);
-        distances[i] =
-            distance == Distance::dot ? distance_of_product(score) : distance_of_float(score);
+        kernel(query, rows[i], 0, 1, bytes / element_bytes(type), &score);
+        distances[i] = distance == Distance::hamming ? static_cast<uint32_t>(score)
+                       : distance == Distance::dot   ? distance_of_product(score)
+                                                     : distance_of_float(score);
     }
 }
 
@@ -54,13 +56,15 @@ CodeDistances wide_distances(CodeMeasure measure) {
         case CodeMeasure::inverted_squares:
             return score_inverted<false>;
         case CodeMeasure::float_euclid:
-            return score_floats<Distance::euclid>;
+            return score_exactly<Distance::euclid>;
         case CodeMeasure::float_manhattan:
-            return score_floats<Distance::manhattan>;
+            return score_exactly<Distance::manhattan>;
         case CodeMeasure::float_dot:
-            return score_floats<Distance::dot>;
+            return score_exactly<Distance::dot>;
         case CodeMeasure::float_inverted:
             return score_inverted<true>;
+        case CodeMeasure::bits:
+            return score_exactly<Distance::hamming>;
         case CodeMeasure::squares:
         case CodeMeasure::differences:
             break;

@@ -57,10 +57,15 @@ void add_counts(reply::CollectionInfo& sum, const reply::CollectionInfo& part) {
         const auto found = std::ranges::find(sum.graphs, graph.vector, &Info::GraphInfo::vector);
         if (found == sum.graphs.end()) {
             sum.graphs.push_back(graph);
-        } else if (found->method != "scan" &&
-                   (graph.method == "scan" || graph.recall < found->recall)) {
-            *found = graph;
+            continue;
         }
+        const uint32_t checked = found->checked_queries + graph.checked_queries;
+        const double right = double{found->checked_recall} * found->checked_queries +
+                             double{graph.checked_recall} * graph.checked_queries;
+        if (found->method != "scan" && (graph.method == "scan" || graph.recall < found->recall))
+            *found = graph;
+        found->checked_queries = checked;
+        found->checked_recall = static_cast<float>(right / std::max(checked, 1u));
     }
     for (Info::VectorCounts& each : sum.vector_counts) {
         const auto found =

@@ -25,7 +25,6 @@ GRAPE_ENUM_FORM(request::VectorIndex, automatic, partitions);
 GRAPE_ENUM_FORM(request::WithPayload::Kind, none, exclude);
 GRAPE_ENUM_FORM(request::WithVectors::Kind, none, some);
 GRAPE_ENUM_FORM(storage::Placement, cached, cold);
-GRAPE_ENUM_FORM(vector::Distance, cosine, manhattan);
 GRAPE_ENUM_FORM(vector::VectorKind, dense, sparse);
 
 #undef GRAPE_ENUM_FORM
@@ -58,14 +57,28 @@ template <>
 inline constexpr size_t grape::net::cluster::kSizeInFormat4<grape::request::PointInput> = 4;
 template <>
 inline constexpr size_t grape::net::cluster::kSizeInFormat4<grape::request::SparseData> = 3;
+template <>
+inline constexpr size_t
+    grape::net::cluster::kSizeInFormat4<grape::reply::CollectionInfo::GraphInfo> = 7;
 
 template <>
 struct grape::net::cluster::Form<grape::vector::Datatype> {
-    static constexpr auto first = vector::Datatype::f32, last = vector::Datatype::turbo16;
+    static constexpr auto first = vector::Datatype::f32, last = vector::Datatype::i8;
 
     static void write(Writer& out, vector::Datatype type) {
         out.is_unreadable |= out.format < 4 && vector::is_packed(type);
+        out.is_unreadable |= out.format < 5 && type == vector::Datatype::i8;
         out.put(static_cast<uint64_t>(type));
+    }
+};
+
+template <>
+struct grape::net::cluster::Form<grape::vector::Distance> {
+    static constexpr auto first = vector::Distance::cosine, last = vector::Distance::hamming;
+
+    static void write(Writer& out, vector::Distance distance) {
+        out.is_unreadable |= out.format < 5 && distance == vector::Distance::hamming;
+        out.put(static_cast<uint64_t>(distance));
     }
 };
 

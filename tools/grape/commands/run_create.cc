@@ -30,10 +30,10 @@ requests::NamedVectors::value_type named_vector(const syntax::Arguments& argumen
     requests::VectorParams vector = {.dim = *dim};
     for (size_t i = 2; i < parts.size(); ++i) {
         const std::string part = support::lowered(parts[i]);
-        if (is_one_of(part, {"cosine", "dot", "euclid", "l2", "manhattan"})) {
+        if (is_one_of(part, {"cosine", "dot", "euclid", "l2", "manhattan", "hamming"})) {
             vector.distance = part;
-        } else if (is_one_of(part,
-                             {"float32", "float16", "uint8", "turbo4", "turbo8", "turbo16"})) {
+        } else if (is_one_of(part, {"float32", "float16", "uint8", "int8", "turbo4", "turbo8",
+                                    "turbo16"})) {
             vector.type = part;
         } else if (is_one_of(part, {"cached", "pinned", "cold"})) {
             vector.memory = part;

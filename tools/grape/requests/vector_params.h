@@ -11,7 +11,7 @@ namespace grape::cli::requests {
 
 struct VectorParams {
     uint64_t dim = 0;
-    std::string distance = "cosine";  // or dot, euclid, l2 (same as euclid), manhattan
+    std::string distance = "cosine";  // or dot, euclid, l2 (same as euclid), manhattan, hamming
     std::string type = "float32";     // as `datatype` in requests
     std::string memory = "cached";    // or pinned, cold
     std::string model = {};

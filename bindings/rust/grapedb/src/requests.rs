@@ -11,8 +11,8 @@ use crate::options::{IdfCorpus, MaxSim, Modifier, Named, OrderBy, Parts};
 use crate::query::Query;
 use crate::vectors::{Columns, PointVectors};
 
-/// How vectors are compared. With `Cosine` and `Dot`, a higher score is nearer, with `Euclid` and
-/// `Manhattan` a lower one.
+/// How vectors are compared. With `Cosine` and `Dot`, a higher score is nearer, with the others a
+/// lower one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Distance {
     /// `Cosine`
@@ -23,6 +23,8 @@ pub enum Distance {
     Euclid,
     /// `Manhattan`
     Manhattan,
+    /// `Hamming`
+    Hamming,
 }
 
 impl Encode for Distance {
@@ -32,6 +34,7 @@ impl Encode for Distance {
             Self::Dot => "Dot",
             Self::Euclid => "Euclid",
             Self::Manhattan => "Manhattan",
+            Self::Hamming => "Hamming",
         });
     }
 }
@@ -51,6 +54,8 @@ pub enum Datatype {
     Turbo8,
     /// `turbo16`
     Turbo16,
+    /// `int8`
+    Int8,
 }
 
 impl Encode for Datatype {
@@ -62,6 +67,7 @@ impl Encode for Datatype {
             Self::Turbo4 => "turbo4",
             Self::Turbo8 => "turbo8",
             Self::Turbo16 => "turbo16",
+            Self::Int8 => "int8",
         });
     }
 }
@@ -168,7 +174,8 @@ impl VectorParams {
         }
     }
 
-    /// Type of the stored elements. Default: `"float32"`.
+    /// Type of the stored elements; with the Hamming distance, `float32` means `uint8`. Default:
+    /// `"float32"`.
     pub fn datatype(mut self, value: Datatype) -> Self {
         self.datatype = Some(value);
         self

@@ -46,7 +46,7 @@ pub struct Hit {
     /// The point.
     pub point: Point,
     /// How near the vector of the point is. With the distances `Cosine` and `Dot`, a higher score is
-    /// nearer, with `Euclid` and `Manhattan` a lower one.
+    /// nearer, with the others a lower one.
     pub score: f32,
 }
 

@@ -19,6 +19,7 @@ enum Numbers<'a> {
     F32(Cow<'a, [f32]>),
     F16(Cow<'a, [u16]>),
     U8(Cow<'a, [u8]>),
+    I8(Cow<'a, [i8]>),
 }
 
 impl Numbers<'_> {
@@ -27,6 +28,7 @@ impl Numbers<'_> {
             Self::F32(numbers) => numbers.len(),
             Self::F16(bits) => bits.len(),
             Self::U8(numbers) => numbers.len(),
+            Self::I8(numbers) => numbers.len(),
         }
     }
 }
@@ -45,6 +47,11 @@ impl<'a> Matrix<'a> {
     /// Vectors of unsigned 8-bit integers.
     pub fn u8(numbers: impl Into<Cow<'a, [u8]>>, dim: usize) -> Self {
         Self { numbers: Numbers::U8(numbers.into()), dim }
+    }
+
+    /// Vectors of signed 8-bit integers.
+    pub fn i8(numbers: impl Into<Cow<'a, [i8]>>, dim: usize) -> Self {
+        Self { numbers: Numbers::I8(numbers.into()), dim }
     }
 
     /// Returns the vectors if their numbers are `f32`, as in all replies.
@@ -85,6 +92,7 @@ impl<'a> Matrix<'a> {
             Numbers::F32(data) => out.blob(sys::GRAPE_F32, data, self.dim),
             Numbers::F16(data) => out.blob(sys::GRAPE_F16, data, self.dim),
             Numbers::U8(data) => out.blob(sys::GRAPE_U8, data, self.dim),
+            Numbers::I8(data) => out.blob(sys::GRAPE_I8, data, self.dim),
         };
         match (blob, &self.numbers) {
             (Some(blob), _) => out.object(|out| {

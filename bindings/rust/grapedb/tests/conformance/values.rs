@@ -149,10 +149,10 @@ fn placement(json: &Value) -> Converted<Placement> {
 }
 
 pub fn vector_params(json: &Value) -> Converted<VectorParams> {
-    let distance = word!(json["distance"], Distance, Cosine, Dot, Euclid, Manhattan)?;
+    let distance = word!(json["distance"], Distance, Cosine, Dot, Euclid, Manhattan, Hamming)?;
     let mut params = VectorParams::new(unsigned(&json["size"])?, distance);
     if json.get("datatype").is_some() {
-        params = params.datatype(word!(json["datatype"], Datatype, Float32, Float16, Uint8)?);
+        params = params.datatype(word!(json["datatype"], Datatype, Float32, Float16, Uint8, Int8)?);
     }
     if json.get("memory").is_some() {
         params = params.memory(placement(&json["memory"])?);

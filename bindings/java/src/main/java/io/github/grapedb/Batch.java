@@ -58,6 +58,12 @@ public final class Batch extends Message {
                 copy -> copy.put(vectors.duplicate())));
     }
 
+    /** The same for vectors of signed 8-bit integers. */
+    public Batch signedVectors(String name, ByteBuffer vectors, int dim) {
+        return column(name, direct(vectors.slice(), ByteOrder.nativeOrder(), Blobs.I8, 1, dim,
+                copy -> copy.put(vectors.duplicate())));
+    }
+
     private static Blobs.Direct direct(Buffer vectors, ByteOrder order, int type, int size, int dim,
                                        Consumer<ByteBuffer> fill) {
         int count = vectors.remaining();

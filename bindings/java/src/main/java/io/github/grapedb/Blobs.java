@@ -8,7 +8,7 @@ import java.util.List;
 /** The arrays that a request passes next to its message, so that they are not converted to text. */
 final class Blobs {
     /** Types of elements, as in grape.h. */
-    static final int F32 = 1, F16 = 2, U8 = 3;
+    static final int F32 = 1, F16 = 2, U8 = 3, I8 = 7;
     private static final int U64 = 4;
 
     /** Vectors: a single one, those of a multi-vector, or one for each point of a list. */

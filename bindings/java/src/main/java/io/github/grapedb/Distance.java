@@ -6,7 +6,8 @@ public enum Distance {
     COSINE("Cosine"),
     DOT("Dot"),
     EUCLID("Euclid"),
-    MANHATTAN("Manhattan");
+    MANHATTAN("Manhattan"),
+    HAMMING("Hamming");
 
     private final String word;
 

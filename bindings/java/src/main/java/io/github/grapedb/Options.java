@@ -28,7 +28,8 @@ public final class Options {
             return this;
         }
 
-        /** Type of the stored elements. Default: {@code "float32"}. */
+        /** Type of the stored elements; with the Hamming distance, {@code float32} means {@code
+         *  uint8}. Default: {@code "float32"}. */
         public VectorParams datatype(Datatype value) {
             set("datatype", value);
             return this;

@@ -1,0 +1,145 @@
+#include "core/query/watch/recall_watch.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "core/query/nearest_search.h"
+#include "core/query/row_filter.h"
+
+namespace grape::query {
+namespace {
+
+// They share one scan, which then takes far less than eight times as long.
+constexpr size_t kSamplesPerCheck = 8;
+constexpr size_t kRecallsMax = 256, kRecallsMin = 32;
+constexpr uint64_t kSampledLimitMax = 1000;
+// Searches take this many times as long as checks, and longer once the aim is known to be met.
+constexpr uint64_t kSearchesPerCheck = 64, kSearchesPerLateCheck = 512;
+constexpr uint64_t kApartUsMin = 10'000;
+// The least that a graph accepts without a `recall`, and the default of partitions.
+constexpr float kDefaultAim = 0.98F;
+
+// Before the first check, assumes that a scan compares 2 GB in a second.
+uint64_t first_apart_us(const SearchSpace& space) {
+    constexpr uint64_t kBytesPerUs = 2000;
+    const uint64_t bytes =
+        space.current() * vector::row_bytes(space.shape.datatype, space.shape.dim);
+    return std::max(kApartUsMin, bytes / kBytesPerUs * kSearchesPerCheck);
+}
+
+// Hits that tie with the last true one count.
+float recall_of(std::span<const Hit> found, std::span<const Hit> exact, vector::Distance distance) {
+    const auto key = [distance](const Hit& hit) {
+        return index::key_of_score(hit.score, distance);
+    };
+    const auto right =
+        std::ranges::count_if(found, [&](const Hit& hit) { return key(hit) <= key(exact.back()); });
+    return std::min(1.0F, static_cast<float>(right) / static_cast<float>(exact.size()));
+}
+
+}  // namespace
+
+bool RecallWatch::watches(const Effort& effort) {
+    return !effort.exact && effort.ef == 0 && effort.recall == 0 && !effort.codes.ignore_packing &&
+           effort.codes.oversampling == 0;
+}
+
+// A single search is judged by the time before it. Otherwise, slow ones would be kept more often.
+bool RecallWatch::note(const SearchSpace& space, std::span<const Nearest> queries,
+                       uint64_t spent_us) {
+    const uint64_t before_us = spent_us_.fetch_add(spent_us, std::memory_order_relaxed);
+    const uint64_t now_us = before_us + (queries.size() > 1 ? spent_us : 0);
+    if (now_us < next_us_.load(std::memory_order_relaxed)) return false;
+    const base::MutexLock lock(mutex_);
+    const uint64_t apart_us = apart_us_ != 0 ? apart_us_ : first_apart_us(space);
+    if (next_us_ == 0) next_us_ = apart_us;
+    for (size_t i = 0; i < queries.size() && now_us >= next_us_; ++i) {
+        const Nearest& query = queries[static_cast<size_t>((before_us + i) % queries.size())];
+        const RowFilter* const filter = query.filter;
+        next_us_ += apart_us;
+        if (!watches(query.effort) || query.limit > kSampledLimitMax) continue;
+        if (filter != nullptr && !filter->is_exact()) continue;
+        Sample sample{query, filter != nullptr ? std::optional(filter->possible()) : std::nullopt};
+        sample.query.filter = nullptr;
+        samples_.push_back(std::move(sample));
+        if (samples_.size() < kSamplesPerCheck) continue;
+        next_us_ = UINT64_MAX;
+        return true;
+    }
+    return false;
+}
+
+base::Result<std::vector<float>> RecallWatch::measure(const SearchSpace& space,
+                                                      std::span<const Sample> samples) {
+    std::vector<std::unique_ptr<RowFilter>> filters;
+    std::vector<Nearest> queries;
+    for (const Sample& each : samples) {
+        queries.push_back(each.query);
+        if (!each.rows) continue;
+        queries.back().filter = filters.emplace_back(RowFilter::of(*each.rows, space.shard)).get();
+    }
+    GRAPE_ASSIGN(const auto found, run_nearest(space, queries));
+    for (Nearest& each : queries) {
+        each.effort.exact = true;
+        if (space.is_random_part && each.filter == nullptr) each.limit = (each.limit + 3) / 4;
+    }
+    GRAPE_ASSIGN(const auto exact, run_nearest(space, queries));
+    std::vector<float> out;
+    for (size_t i = 0; i < queries.size(); ++i) {
+        if (!exact[i].empty()) out.push_back(recall_of(found[i], exact[i], space.shape.distance));
+    }
+    return out;
+}
+
+base::Result<bool> RecallWatch::check(const SearchSpace& space) {
+    GRAPE_DCHECK(space.watch == nullptr && space.clock != nullptr);
+    std::vector<Sample> samples;
+    uint64_t paid_us = 0;
+    {
+        const base::MutexLock lock(mutex_);
+        if (samples_.size() < kSamplesPerCheck) return false;
+        samples.swap(samples_);
+        paid_us = kSamplesPerCheck * (apart_us_ != 0 ? apart_us_ : first_apart_us(space));
+        next_us_ = spent_us_ + paid_us;  // if the check fails
+    }
+    const uint64_t start_us = space.clock->monotonic_us();
+    GRAPE_ASSIGN(const std::vector<float> recalls, measure(space, samples));
+    const uint64_t took_us = space.clock->monotonic_us() - start_us;
+
+    const base::MutexLock lock(mutex_);
+    const float aim = space.recall != 0 ? space.recall : kDefaultAim;
+    if (std::exchange(aim_, aim) != aim) recalls_.clear();
+    for (const float each : recalls) recalls_.push_back(each);
+    if (recalls_.size() > kRecallsMax)
+        recalls_.erase(recalls_.begin(), recalls_.end() - kRecallsMax);
+    const Report now = summarise();
+    const bool is_settled = now.queries == kRecallsMax && !now.misses_aim;
+    const uint64_t cost_us = took_us * kSearchesPerCheck,
+                   debt_us = cost_us - std::min(cost_us, paid_us);
+    apart_us_ = std::max(
+        kApartUsMin, (is_settled ? took_us * kSearchesPerLateCheck : cost_us) / kSamplesPerCheck);
+    next_us_ = spent_us_ + debt_us + apart_us_;
+    // A recall near the aim must not cause a warning at each check.
+    const bool begins = now.misses_aim && !was_missed_;
+    was_missed_ = now.misses_aim || (was_missed_ && now.recall < aim);
+    return begins;
+}
+
+RecallWatch::Report RecallWatch::summarise() const {
+    constexpr double kDeviations = 3;
+    if (recalls_.empty()) return {};
+    const auto count = static_cast<double>(recalls_.size());
+    double mean = 0, squares = 0;
+    for (const double each : recalls_) mean += each / count;
+    for (const double each : recalls_) squares += (each - mean) * (each - mean);
+    const double most = mean + kDeviations * std::sqrt(squares) / count;
+    return {static_cast<uint32_t>(recalls_.size()), static_cast<float>(mean), aim_,
+            recalls_.size() >= kRecallsMin && static_cast<float>(most) < aim_};
+}
+
+RecallWatch::Report RecallWatch::report() const {
+    const base::MutexLock lock(mutex_);
+    return summarise();
+}
+
+}  // namespace grape::query

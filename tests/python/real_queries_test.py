@@ -1,0 +1,94 @@
+"""The recall of queries that are unlike the stored vectors, and its check in the background."""
+
+import logging
+import os
+import time
+
+import grapedb
+import numpy as np
+import pytest
+
+COUNT, DIM = 12_000, 128
+
+
+def unit(rows):
+    return (rows / np.linalg.norm(rows, axis=1, keepdims=True)).astype(np.float32)
+
+
+@pytest.fixture(scope="module")
+def data():
+    """Like images and their captions, both kinds lie in cones of their own and share little meaning."""
+    dice = np.random.default_rng(int(os.environ["GRAPE_SEED"]))
+    topics, cones = dice.standard_normal((16, DIM)), unit(dice.standard_normal((2, DIM)))
+    meanings, noise = unit(dice.standard_normal((COUNT + 200, 16)) @ topics), unit(dice.standard_normal((COUNT + 200, DIM)))
+    return (unit(meanings[:COUNT] + 0.3 * noise[:COUNT] + cones[0]),
+            unit(0.4 * meanings[COUNT:] + noise[COUNT:] + cones[1]))
+
+
+@pytest.fixture
+def warnings():
+    messages, handler = [], logging.Handler(logging.WARNING)
+    handler.emit = lambda record: messages.append(record.getMessage())
+    logging.getLogger("grapedb").addHandler(handler)
+    yield messages
+    logging.getLogger("grapedb").removeHandler(handler)
+
+
+def recall(points, vectors, queries, limit, **options):
+    nearest = np.argsort(-queries @ vectors.T)[:, :limit]
+    found = points.search_arrays(queries, limit, **options).ids
+    return np.mean([len(set(a.tolist()) & set(b.tolist())) for a, b in zip(found, nearest, strict=True)]) / limit
+
+
+def search_until(points, queries, is_done, **options):
+    end = time.monotonic() + 60
+    while not is_done(info := points.info()["grape"]["graphs"][""]):
+        assert time.monotonic() < end, info
+        for query in queries:
+            points.search(query, payload=False, **options)
+    return info
+
+
+@pytest.mark.parametrize("quantization", [{"binary": {}}, {"product": {"compression": "x32"}}], ids=str)
+def test_packed_codes_get_as_many_candidates_as_their_errors_need(data, quantization):
+    vectors, queries = data
+    with grapedb.open("db") as db:
+        points = db.create_collection("c", dim=DIM, quantization_config=quantization)
+        points.upsert(range(COUNT), vectors)
+        db.optimize()
+        info = points.info()["grape"]["graphs"][""]
+        assert info["codes"] == "quantized"
+        assert recall(points, vectors, queries, 10, ef=info["default_ef"]) < 0.93
+        for limit in (1, 10, 100):
+            assert recall(points, vectors, queries, limit) >= 0.95
+
+
+def test_real_searches_are_checked_and_a_missed_aim_is_reported(warnings):
+    """The queries have no part in the topics, which alone shape the graph."""
+    dice = np.random.default_rng(int(os.environ["GRAPE_SEED"]))
+    vectors, queries = dice.standard_normal((COUNT, DIM)), dice.standard_normal((200, DIM))
+    vectors[:, :8] *= 15
+    queries[:, :8] = 0
+    vectors, queries = unit(vectors), unit(queries)
+    with grapedb.open("db") as db:
+        points = db.create_collection("c", dim=DIM, recall=0.9)
+        points.upsert(range(COUNT), vectors)
+        db.optimize()
+        true = recall(points, vectors, queries, 10)
+        assert true < 0.8 and "checked_recall" not in points.info()["grape"]["graphs"][""]
+        info = search_until(points, queries, lambda info: info.get("checked_queries", 0) >= 96)
+        assert info["checked_recall"] == pytest.approx(true, abs=0.15)
+    [warning] = warnings
+    assert "collection 'c': searches of vector '' find " in warning and "but aim at 90 %" in warning
+
+
+def test_checks_keep_the_filter_and_are_quiet_if_the_aim_is_met(data, warnings):
+    vectors, queries = data
+    with grapedb.open("db") as db:
+        points = db.create_collection("c", dim=DIM, recall=0.9)
+        points.create_index("group", "integer")
+        points.upsert(range(COUNT), vectors, [{"group": i % 200} for i in range(COUNT)])
+        db.optimize()
+        info = search_until(points, queries, lambda info: info.get("checked_queries", 0) >= 40,
+                            filter=grapedb.Field("group") == 3)
+    assert info["checked_recall"] == 1 and not warnings
