@@ -1,12 +1,12 @@
-// Changes bytes of valid partitions and of a tenant index, below their checksums. Opening and
+// Changes bytes of valid partitions and lists, below their checksums. Opening and
 // searching may fail, but must not crash. The first byte chooses the file, and each three further
 // ones give a place and its new value.
 #include <numeric>
 
+#include "core/index/list/list_builder.h"
+#include "core/index/list/list_search.h"
 #include "core/index/partition/partition_search.h"
 #include "core/index/partition/token_search.h"
-#include "core/index/tenant/tenant_builder.h"
-#include "core/index/tenant/tenant_search.h"
 #include "fuzz/target.h"
 #include "storage/blobs/blob_store.h"
 
@@ -47,9 +47,10 @@ class Files {
         std::vector<uint32_t> rows(kRows);
         std::iota(rows.begin(), rows.end(), 0u);
         keep(write([&](storage::BlobWriter& out) {
-            tenant::TenantBuilder builder(out, kShape, find(0), {options(), 64, 600});
+            list::ListBuilder builder(out, kShape, find(0), options(), 64);
             fuzz_check(builder.add(std::span(rows).first(300)).ok() &&
-                       builder.add(std::span(rows).subspan(300)).ok() && builder.finish({}).ok());
+                       builder.add(std::span(rows).subspan(300)).ok() &&
+                       builder.finish({.version = 1}).ok());
         }));
     }
     static base::Bytes bytes_of(const float* values, size_t count) {
@@ -69,7 +70,9 @@ class Files {
         };
     }
 
-    std::vector<std::string> contents;  // of dense vectors, multi-vectors and tenants
+    std::span<const SegmentView> dense() const { return {segments_.data(), 1}; }
+
+    std::vector<std::string> contents;  // of dense vectors, multi-vectors and lists
 
   private:
     static partition::PartitionOptions options() {
@@ -94,13 +97,17 @@ base::Status search(const Files& files, size_t kind, std::shared_ptr<storage::Bl
     constexpr float kQuery[2 * kDim] = {1, 200, 30, 400, 900, 5, 60, 7};
     AllRows all;
     if (kind == 2) {
-        GRAPE_ASSIGN(const auto index, tenant::TenantIndex::open(std::move(blob), 1, kShape));
-        static_cast<void>(index->verify());
-        std::vector<uint32_t> rows(kRows);
-        std::iota(rows.begin(), rows.end(), 0u);
-        const base::ChunkedBitset outdated;
-        return tenant::TenantSearch(*index, outdated, rows, 32)
-            .run({kQuery, &top, &all}, true, files.find(0), 0.99F, 10);
+        GRAPE_ASSIGN(const auto file, list::ListFile::open(std::move(blob), 1, kShape));
+        static_cast<void>(file->verify());
+        GRAPE_ASSIGN(const list::ListSet lists, list::ListSet::of({{file}}, files.dense()));
+        if (lists.empty()) return {};
+        field::RowBitset rows(kRows);
+        rows.set_all();
+        TopK other = top.like(10);
+        GRAPE_TRY(list::ListSearch(lists, rows, kRows)
+                      .run({kQuery, &other, &all}, files.find(0), 0.99F, 10));
+        return list::ListSearch(lists, rows.list(kRows))
+            .run({kQuery, &top, &all}, files.find(0), 0.99F, 10);
     }
     GRAPE_ASSIGN(const auto index, partition::PartitionIndex::open(std::move(blob), 1, kShape));
     static_cast<void>(index->read_centres());

@@ -57,7 +57,7 @@ struct CollectionRecord {
     uint32_t change_feed_commits = 0;  // number of commits that the change feed keeps; 0: no feed
 };
 // What a record with the index number of a graph names. The values are stored.
-enum class IndexRole : uint8_t { graph_or_partitions = 0, tenants = 1, draft = 2 };
+enum class IndexRole : uint8_t { graph_or_partitions = 0, lists = 1, draft = 2 };
 struct SegmentRecord {
     BlobIdentity blob;
     uint64_t offset = 0, length = 0;

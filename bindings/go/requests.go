@@ -790,12 +790,15 @@ type QueryBatch struct {
 	CollectionName string
 	// The searches, each with the members of query_points. Required.
 	Searches []QueryPoints
+	// How many cores the searches of dense vectors may use. Default: one. A cluster ignores it.
+	Threads int
 }
 
 func (r QueryBatch) encode(m *message) {
 	m.open()
 	m.collectionName(r.CollectionName)
 	list(m, "searches", r.Searches)
+	m.integer("threads", r.Threads)
 	m.close()
 }
 

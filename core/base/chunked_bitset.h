@@ -43,6 +43,12 @@ class ChunkedBitset {
         ++count_;
         return true;
     }
+    // The bits from 64 * `index` on.
+    uint64_t word(size_t index) const {
+        const size_t chunk = index / (kChunkBits / 64);
+        if (chunk >= chunks_.size() || chunks_[chunk] == nullptr) return 0;
+        return chunks_[chunk]->words[index % (kChunkBits / 64)];
+    }
     uint32_t count() const { return count_; }
     bool empty() const { return count_ == 0; }
 

@@ -67,7 +67,7 @@ struct Reader {
     }
     auto run(const request::QueryPoints& r) const { return read::query_points(services, view, r); }
     auto run(const request::QueryBatch& r) const {
-        return read::query_batch(services, view, r.searches);
+        return read::query_batch(services, view, r.searches, r.threads.value_or(1));
     }
     auto run(const request::QueryGroups& r) const { return read::query_groups(services, view, r); }
     auto run(const request::SearchMatrix& r) const {

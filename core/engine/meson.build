@@ -5,7 +5,7 @@ engine_read_sources = files(
   'read/idf_weights.cc', 'read/order_field.cc', 'read/pages.cc', 'read/plain_search.cc', 'read/point_columns.cc',
   'read/query_groups.cc', 'read/query_planner.cc', 'read/read_changes.cc', 'read/read_fields.cc', 'read/read_points.cc',
   'read/reply_points.cc', 'read/reply_size.cc', 'read/search_matrix.cc', 'read/search_points.cc',
-  'read/shard_reader.cc', 'read/stored_vector.cc',
+  'read/search_threads.cc', 'read/shard_reader.cc', 'read/stored_vector.cc',
 )
 engine_write_sources = files(
   'commit/change_feed.cc', 'commit/change_hash.cc', 'commit/commit_group.cc', 'commit/commit_queue.cc',
@@ -15,7 +15,7 @@ engine_write_sources = files(
   'snapshot/key_overlay.cc', 'snapshot/lazy_shard.cc', 'snapshot/payload_index.cc', 'snapshot/result_cache.cc',
   'snapshot/row_file.cc', 'snapshot/row_set_cache.cc', 'snapshot/row_table.cc', 'snapshot/services.cc',
   'snapshot/shard_snapshot.cc', 'snapshot/shard_state.cc', 'snapshot/snapshot.cc', 'snapshot/staged_fields.cc',
-  'snapshot/tenant_state.cc', 'snapshot/vector_input.cc', 'snapshot/vector_model.cc', 'strict/filter_limits.cc',
+  'snapshot/vector_input.cc', 'snapshot/vector_model.cc', 'strict/filter_limits.cc',
   'snapshot/payload_state.cc', 'snapshot/row_hints.cc',
   'strict/machine_usage.cc', 'strict/rate_limits.cc', 'strict/strict_mode.cc', 'transaction/conflict_ring.cc',
   'transaction/read_set.cc', 'transaction/transaction.cc', 'transaction/transaction_check.cc',
@@ -31,7 +31,7 @@ engine_upkeep_sources = files(
   'maintenance/graph_build.cc', 'maintenance/graph_choice.cc', 'maintenance/graph_draft.cc',
   'maintenance/graph_vectors.cc', 'maintenance/graph_worker.cc', 'maintenance/index_file.cc',
   'maintenance/index_marks.cc', 'maintenance/partition_build.cc', 'maintenance/row_reuse.cc',
-  'maintenance/store_compaction.cc', 'maintenance/tenant_build.cc', 'maintenance/unused_indexes.cc',
+  'maintenance/store_compaction.cc', 'maintenance/list_build.cc', 'maintenance/unused_indexes.cc',
   'recovery/field_loader.cc', 'recovery/index_loader.cc', 'recovery/recovery.cc', 'recovery/shard_inputs.cc',
   'recovery/shard_loader.cc', 'salvage/collection_remains.cc', 'salvage/salvage.cc', 'upgrade/convert.cc',
   'upgrade/old_database.cc', 'upgrade/old_vectors.cc', 'verify/verify.cc', 'verify/verify_fields.cc',

@@ -63,8 +63,9 @@ FileNumbers graphs_with_deleted_nodes(const snapshot::Snapshot& snapshot) {
                     (each.outdated_entries() != 0 || each.partitions->index->facts().has_traces)) {
                     files.insert(each.partitions->index->blob().identity().file_number);
                 }
-                if (each.tenants && each.tenants->covered() != each.tenants->index->entries()) {
-                    files.insert(each.tenants->index->blob().identity().file_number);
+                for (const auto& part : each.lists.parts()) {
+                    if (part.listed != part.file->entries())
+                        files.insert(part.file->blob().identity().file_number);
                 }
                 if (!each.graph || each.graph->deleted.count() == 0) continue;
                 files.insert(each.graph->segment->blob().identity().file_number);

@@ -42,7 +42,7 @@ void load_mapped_pages(const snapshot::VectorSegments& segments) {
     }
     if (segments.graph) load_if_mapped(segments.graph->segment->blob());
     if (segments.partitions) load_if_mapped(segments.partitions->index->blob());
-    if (segments.tenants) load_if_mapped(segments.tenants->index->blob());
+    for (const auto& part : segments.lists.parts()) load_if_mapped(part.file->blob());
 }
 
 }  // namespace

@@ -4,9 +4,8 @@ graph_sources = files(
   'graph/graph_search.cc', 'graph/graph_section.cc', 'graph/graph_segment.cc', 'graph/link_choice.cc',
   'graph/link_filler.cc', 'graph/neighbour_codes.cc', 'graph/projection.cc', 'graph/projection_training.cc',
   'graph/query_sample.cc', 'graph/scale_training.cc', 'graph/search_limits.cc', 'graph/tuning.cc', 'graph/workers.cc',
-  'packing/bits_packer.cc', 'packing/code_packer.cc', 'packing/product_packer.cc', 'packing/regions.cc',
-  'packing/missed_share.cc',
-  'packing/sketches.cc', 'recall/equal_vectors.cc', 'recall/exact_sample.cc', 'recall/recall_measure.cc',
+  'packing/bits_packer.cc', 'packing/code_packer.cc', 'packing/product_packer.cc', 'packing/missed_share.cc',
+  'recall/equal_vectors.cc', 'recall/exact_sample.cc', 'recall/recall_measure.cc',
   'recall/scale_choice.cc',
 )
 list_sources = files(
@@ -16,7 +15,7 @@ list_sources = files(
   'vector_segment.cc', 'partition/candidates.cc', 'partition/centres.cc', 'partition/code_list.cc',
   'partition/list_scanner.cc', 'partition/partition_builder.cc', 'partition/partition_index.cc',
   'partition/partition_measure.cc', 'partition/partition_search.cc', 'partition/token_measure.cc',
-  'partition/token_search.cc', 'tenant/tenant_builder.cc', 'tenant/tenant_index.cc', 'tenant/tenant_search.cc',
+  'partition/token_search.cc', 'list/list_builder.cc', 'list/list_file.cc', 'list/list_search.cc', 'list/list_set.cc',
   'unindexed/unindexed_search.cc',
 )
 posting_sources = files(

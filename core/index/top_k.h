@@ -30,6 +30,12 @@ struct Candidate {
 class TopK {
   public:
     TopK(size_t k, const RowOrder& order) : k_(k), order_(&order) {}
+    // An empty heap with the same order and bound.
+    TopK like(size_t k) const {
+        TopK out(k, *order_);
+        out.limit_bound(bound_);
+        return out;
+    }
 
     // Candidates with a greater key are rejected.
     float bound() const { return bound_; }
@@ -42,6 +48,7 @@ class TopK {
                (heap_.size() < k_ || before(candidate, heap_.front()));
     }
     size_t size() const { return heap_.size(); }
+    const std::vector<Candidate>& unordered() const { return heap_; }
     // Returns the candidates, nearest first, and empties the heap.
     std::vector<Candidate> take();
 

@@ -15,8 +15,8 @@ namespace grape::index::partition {
 class PartitionIndex;
 struct Place;
 }  // namespace grape::index::partition
-namespace grape::index::tenant {
-class TenantIndex;
+namespace grape::index::list {
+class ListSet;
 }
 namespace grape::index::unindexed {
 class UnindexedVectors;
@@ -52,10 +52,8 @@ struct SearchSpace {
     std::function<void(Need)> on_need = [](Need) {};
     // The indexes of sparse vectors. If null, all segments are scanned.
     index::sparse::SegmentIndexes* sparse = nullptr;
-    float recall = 0;  // for queries that ask for none; 0: the default
-    // The index by tenant, and its outdated rows. Null if there is none.
-    const index::tenant::TenantIndex* tenants = nullptr;
-    const base::ChunkedBitset* outdated_rows = nullptr;
+    float recall = 0;                             // for queries that ask for none; 0: the default
+    const index::list::ListSet* lists = nullptr;  // null if there are none
     // Only the first few results will remain when they are merged with those of other shards.
     bool is_random_part = false;
     // Null if searches are not watched. A watch needs the clock.
@@ -75,11 +73,11 @@ struct SearchSpace {
 std::vector<Hit> take_hits(index::TopK& top, vector::Distance distance = vector::Distance::dot);
 
 // How a query is answered. `rows` scores each row that passes the filter, `codes` first compares
-// the codes of these rows in the graph, `graph` searches the graph, `partitions` scans a part of
-// the vectors if there is no graph, `tenants` scans the codes of the tenants of the rows, and
-// `scan` scores all vectors. If an approximate method finds too few results, the query continues
-// with another one.
-enum class SearchWay : uint8_t { rows, codes, graph, partitions, scan, tenants };
+// the codes of these rows in the graph, and `lists` or `tenants` those in the lists. `graph`
+// searches the graph, `partitions` scans a part of the vectors if there is no graph, and `scan`
+// scores all vectors. If an approximate way finds too few results, the query continues with the
+// next cheapest.
+enum class SearchWay : uint8_t { rows, codes, graph, partitions, scan, lists, tenants };
 SearchWay way_of(const SearchSpace& space, const Nearest& query);
 std::string_view way_name(SearchWay way);
 // The recall that was measured for the effort of this query, without a filter and for ten results.

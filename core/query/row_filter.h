@@ -58,6 +58,7 @@ class RowFilter final : public index::RowTest {
     // Completes the sets, unless it is faster to check so many candidates.
     void prepare_for(uint64_t candidates) const;
     void complete() const;
+    bool is_deferred() const { return !deferred_.empty(); }
     // Reads the payload if the indexes do not decide, and remembers the result.
     base::Result<bool> matches(uint32_t row) override;
     uint64_t count_max() const override { return count_; }

@@ -399,13 +399,31 @@ Result<std::vector<StageResult>> run_stages(const StageSource& source,
             GRAPE_ASSIGN(out[i], run_stage(source, stages[i]));
         }
     }
-    for (const auto& [vector, places] : dense) {
+    const auto run = [&](const StageSource& own, std::span<const size_t> places) -> base::Status {
         std::vector<DenseSearch> searches;
         for (const size_t i : places) {
             searches.push_back({stages[i], std::get<ByDistance>(stages[i].order), stages[i].limit});
         }
-        GRAPE_ASSIGN(std::vector<Ranking> found, run_dense(source, searches));
+        GRAPE_ASSIGN(std::vector<Ranking> found, run_dense(own, searches));
         for (size_t i = 0; i < places.size(); ++i) out[places[i]].ranking = std::move(found[i]);
+        return {};
+    };
+    // Other filters read payloads through the shard of the calling thread.
+    const auto can_move = [stages](size_t i) {
+        return stages[i].filter == nullptr || stages[i].filter->is_exact();
+    };
+    for (const auto& each : dense) {
+        const std::span<const size_t> places = each.second;
+        if (!source.for_each_part || !std::ranges::all_of(places, can_move)) {
+            GRAPE_TRY(run(source, places));
+            continue;
+        }
+        const size_t size = std::clamp<size_t>(places.size() / 16, 1, 32);
+        GRAPE_TRY(source.for_each_part(
+            (places.size() + size - 1) / size, [&](const StageSource& own, size_t part) {
+                return run(
+                    own, places.subspan(part * size, std::min(size, places.size() - part * size)));
+            }));
     }
     return out;
 }

@@ -11,12 +11,18 @@
 
 namespace grape::query {
 
+struct StageSource;
+// Runs a function for each of some parts, perhaps on other threads with sources of their own.
+using RunPart = std::function<base::Status(const StageSource& source, size_t part)>;
+using ForEachPart = std::function<base::Status(size_t parts, const RunPart& run)>;
+
 // The shard that a query reads.
 struct StageSource {
     const ShardSource& shard;
     // Describes the vectors with this number. Only called for dense and sparse vectors.
     std::function<SearchSpace(uint32_t vector)> space;
-    const base::Clock& clock;  // for traces
+    const base::Clock& clock;        // for traces
+    ForEachPart for_each_part = {};  // empty: only the calling thread works
 };
 
 struct StageResult {

@@ -420,10 +420,13 @@ struct QueryPoints {
 
 // Runs several searches.
 struct QueryBatch {
+    static constexpr size_t first_late = 2;
     // the collection of searches that do not name one
     std::string collection;
     // the searches, each with the members of `query_points`
     std::vector<QueryPoints> searches;
+    // how many cores the searches of dense vectors may use; missing: one. A cluster ignores it
+    std::optional<uint32_t> threads = std::nullopt;
 };
 
 // Counts the points that have each value of a payload field.

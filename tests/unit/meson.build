@@ -20,7 +20,7 @@ unit_tests = {
     'core/index/graph/graph_code_test.cc', 'core/index/graph/graph_data_test.cc',
     'core/index/graph/graph_search_test.cc', 'core/index/graph/graph_segment_test.cc',
     'core/index/graph/neighbour_codes_test.cc', 'core/index/graph/packed_graph_test.cc',
-    'core/index/graph/sketches_test.cc', 'core/index/partition/partition_test.cc',
+    'core/index/list/list_test.cc', 'core/index/partition/partition_test.cc',
     'core/index/unindexed/unindexed_search_test.cc', 'core/index/sparse/segment_indexes_test.cc',
     'core/index/sparse/sparse_index_test.cc', 'core/index/sparse/sparse_memory_index_test.cc',
     'core/index/sparse/sparse_model_test.cc',
@@ -117,7 +117,7 @@ endif
 
 # These cases take several seconds each, and belong to the second tier.
 long_cases = {
-  'index': ['PackedGraph.finds_most_*', 'GraphData.*', 'Sketches.rule_out_*', 'FastLayout.every_format_*',
+  'index': ['PackedGraph.finds_most_*', 'GraphData.*', 'Lists.reach_their_*', 'FastLayout.every_format_*',
     'FastLayout.skips_far_*', 'Partitions.reach_their_recall_on_badly_*', 'GraphSearch.one_long_vector_*'],
   'engine': ['ChangeFeed.equals_a_model', 'Memory.a_commit_larger_*', 'FieldIndex.is_made_dropped_*'],
   'maintenance': ['RowReuse.wraps_around', 'CutFiles.*', 'Tenants.searches_stay_right_*', 'Drafts.a_tenant_index_*',

@@ -491,6 +491,8 @@ export interface QueryBatch {
   collection_name?: string;
   /** The searches, each with the members of `query_points`. */
   searches: readonly QueryPoints[];
+  /** How many cores the searches of dense vectors may use. Default: one. A cluster ignores it. */
+  threads?: number;
 }
 
 /** Counts the points that have each value of a payload field. */

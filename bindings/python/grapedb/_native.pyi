@@ -50,8 +50,8 @@ class Database:
     def submit(self, encoding: int, message: bytes, blobs: Sequence[Any],
                done: Callable[[Buffer | None, Exception | None], object], /) -> int: ...
     def search(self, *arguments: Any) -> Points[Any] | None:
-        """Runs one search with the arguments of `encode_search()`. Returns None where that does, and if the
-        search is to return vectors."""
+        """Runs one search with the arguments of `encode_batch()` after `threads`. Returns None where that
+        does, and if the search is to return vectors."""
     def upsert_arrow(self, stream: object, options: bytes, rows_max: int,
                      done: Callable[[int, Buffer], object], /) -> None:
         """Upserts the batches in the capsule of an Arrow stream. Calls `done` with the rows and the reply of each request."""
@@ -114,11 +114,11 @@ def plain_json(value: object, convert: Callable[[object], object], /) -> bytes |
 def encode_get(ids: Any, collection: str, transaction: int | None, payload: object, vectors: object, /) -> bytes | None:
     """Returns the request `get_points` as FlatBuffers, or None if an argument does not have the plainest type."""
 
-def encode_search(query: Any, collection: str, transaction: int | None, limit: int, filter: str | None,
-                  payload: object, vectors: object, using: str, offset: int, score_threshold: float | None,
-                  exact: bool, ef: int | None, recall: float | None, /) -> bytes | None:
+def encode_batch(threads: int, query: Any, collection: str, transaction: int | None, limit: int, filter: str | None,
+                 payload: object, vectors: object, using: str, offset: int, score_threshold: float | None,
+                 exact: bool, ef: int | None, recall: float | None, /) -> bytes | None:
     """Returns a request as FlatBuffers, or None if an argument does not have the plainest type. `query` is
     a list or an array of floats, a query as JSON, or the number of rows in blob 0, for a batch."""
 
 def encode_groups(by: str, size: int, /, *search: Any) -> bytes | None:
-    """Like `encode_search()`, for one search in groups."""
+    """Like `encode_batch()` after `threads`, for one search in groups."""

@@ -15,7 +15,7 @@ from . import _searches as searches
 from . import _texts as text_search
 from ._collection_writes import _CollectionWrites
 from ._frames import Named, arrow_table, data_frame, need
-from ._native import COLUMNS, Buffer, encode_get, encode_groups, encode_search, read_groups, read_points
+from ._native import COLUMNS, Buffer, encode_batch, encode_get, encode_groups, read_groups, read_points
 from ._types import (Durability, FieldType, PayloadSelection, PointId, PointIds, Prefetch, Query,
                      VectorParams, Vectors, VectorSelection)
 from .embedders import Reranker
@@ -295,18 +295,19 @@ class Collection(_CollectionWrites):
                     filter: FilterLike | None = None, payload: PayloadSelection = True,
                     vectors: VectorSelection = False, using: str = "", offset: int = 0,
                     score_threshold: float | None = None, exact: bool = False, ef: int | None = None,
-                    recall: float | None = None) -> list[Points[Hit]]:
+                    recall: float | None = None, threads: int = 1) -> list[Points[Hit]]:
         """Runs a search for each vector, each id, or each other query in `queries`. The options have the
-        same meaning as in `search()`."""
+        same meaning as in `search()`. Searches of dense vectors may use as many cores as `threads` says."""
         reply = self._search_batch(queries, limit, filter, payload, vectors, using, offset, score_threshold,
-                                   exact, ef, recall)
+                                   exact, ef, recall, threads)
         return [replies.points(reply, columns) for columns in read_points(reply)[0]]
 
     def search_arrays(self, queries: Vectors, limit: int = 10, *, filter: FilterLike | None = None,
                       using: str = "", offset: int = 0, score_threshold: float | None = None,
-                      exact: bool = False, ef: int | None = None, recall: float | None = None) -> HitArrays:
+                      exact: bool = False, ef: int | None = None, recall: float | None = None,
+                      threads: int = 1) -> HitArrays:
         """Runs a search for each row of `queries`, and returns ids and scores as NumPy arrays, which is
-        faster than `search_many()`. The options have the same meaning as in `search()`.
+        faster than `search_many()`. The options have the same meaning as there.
 
         >>> words.search_arrays([[1, 0], [0, 1]], limit=1).ids.tolist()
         [[1], [2]]
@@ -315,16 +316,16 @@ class Collection(_CollectionWrites):
         found = []
         for first in range(0, max(len(rows), 1), PAGE):
             found.append(self._search_batch(rows[first:first + PAGE], limit, filter, False, False, using,
-                                            offset, score_threshold, exact, ef, recall))
+                                            offset, score_threshold, exact, ef, recall, threads))
         return replies.arrays(found)
 
     def _search_batch(self, queries: Vectors | Sequence[Query], limit: int, filter: FilterLike | None,
                       payload: PayloadSelection, vectors: VectorSelection, using: str, offset: int,
-                      score_threshold: float | None, exact: bool, ef: int | None, recall: float | None
-                      ) -> Buffer:
+                      score_threshold: float | None, exact: bool, ef: int | None, recall: float | None,
+                      threads: int) -> Buffer:
         if type(queries) is np.ndarray and queries.ndim == 2 and queries.size != 0:
-            message = encode_search(
-                len(queries), self.name, self._transaction, limit,
+            message = encode_batch(
+                threads, len(queries), self.name, self._transaction, limit,
                 None if filter is None else searches.filter_text(filter), payload, vectors, using, offset,
                 score_threshold, exact, ef, recall)
             if message is not None:
@@ -333,7 +334,8 @@ class Collection(_CollectionWrites):
             None, None, None, limit=limit, offset=offset, filter=filter, using=using, lookup_from=None,
             score_threshold=score_threshold, exact=exact, ef=ef, recall=recall) | searches.parts(payload, vectors)
         return self._read("query_batch_points", {
-            "searches": [{**body, "query": query} for query in searches.queries_json(queries)]})
+            "searches": [{**body, "query": query} for query in searches.queries_json(queries)],
+            "threads": None if threads == 1 else threads})
 
     def search_groups(self, query: Query | None, by: str, limit: int = 10, *, size: int = 3,
                       lookup: str | Mapping[str, Any] | None = None,

@@ -102,7 +102,7 @@ PyMethodDef functions[] = {
      METH_FASTCALL, nullptr},
     {"encode_groups", reinterpret_cast<PyCFunction>(reinterpret_cast<void (*)()>(encode_groups)),
      METH_FASTCALL, nullptr},
-    {"encode_search", reinterpret_cast<PyCFunction>(reinterpret_cast<void (*)()>(encode_search)),
+    {"encode_batch", reinterpret_cast<PyCFunction>(reinterpret_cast<void (*)()>(encode_batch)),
      METH_FASTCALL, nullptr},
     {nullptr, nullptr, 0, nullptr},
 };

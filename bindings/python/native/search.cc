@@ -199,7 +199,7 @@ struct Grouping {
 };
 
 void write_request(const Options& options, const Wanted& wanted, Builder& builder,
-                   const Grouping& groups = {}) {
+                   const Grouping& groups = {}, uint32_t threads = 1) {
     const bool is_batch = wanted.rows.has_value();
     // All searches of a batch share these parts.
     const auto collection = builder.CreateString(options.collection);
@@ -232,7 +232,10 @@ void write_request(const Options& options, const Wanted& wanted, Builder& builde
     if (is_batch) {
         const auto searches =
             builder.CreateVector<flatbuffers::Offset<fb::QueryPoints>>(*wanted.rows, add_row);
-        body = fb::CreateQueryBatch(builder, collection, searches).Union();
+        body = fb::CreateQueryBatch(
+                   builder, collection, searches,
+                   threads != 1 ? flatbuffers::Optional<uint32_t>(threads) : flatbuffers::nullopt)
+                   .Union();
         type = fb::RequestBody::QueryBatch;
     } else if (!groups.by.empty()) {
         const auto by = builder.CreateString(groups.by);
@@ -263,10 +266,16 @@ PyObject* with_search(PyObject* const* arguments, Py_ssize_t count, const Use& u
 
 }  // namespace
 
-PyObject* encode_search(PyObject*, PyObject* const* arguments, Py_ssize_t count) {
-    return with_search(arguments, count, [](const Options& options, const Wanted& wanted) {
+PyObject* encode_batch(PyObject*, PyObject* const* arguments, Py_ssize_t count) {
+    if (count < 1) return PyErr_Format(PyExc_TypeError, "expected a number of threads");
+    return with_search(arguments + 1, count - 1, [=](const Options& options, const Wanted& wanted) {
+        uint64_t threads = 0;
+        if (!read(arguments[0], threads) || threads == 0 || threads > UINT32_MAX) {
+            PyErr_Clear();
+            return Py_NewRef(Py_None);
+        }
         Builder builder;
-        write_request(options, wanted, builder);
+        write_request(options, wanted, builder, {}, static_cast<uint32_t>(threads));
         return bytes_of(builder);
     });
 }

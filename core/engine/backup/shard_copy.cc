@@ -85,9 +85,8 @@ Status Copier::copy_files() {
         if (const auto& own = segments.partitions) {
             GRAPE_TRY(copy_index(own->index->blob(), own->record()));
         }
-        if (const auto& own = segments.tenants) {
-            GRAPE_TRY(copy_index(own->index->blob(), own->record()));
-        }
+        for (const auto& part : segments.lists.parts())
+            GRAPE_TRY(copy_index(part.file->blob(), snapshot::record_of(part)));
         if (const auto& own = segments.graph) {
             GRAPE_TRY(copy_index(own->segment->blob(), own->record()));
         }

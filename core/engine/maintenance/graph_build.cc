@@ -366,9 +366,7 @@ Status GraphBuild::enter() {
                            uint64_t writer) -> Status {
         GRAPE_TRY(marks.apply(newest, id, writer));
         if (newest.partitions && newest.partitioned() == 0) newest.delete_partitions();
-        if (newest.draft != nullptr && kind_of_draft(*newest.draft) != DraftKind::tenants) {
-            newest.draft.reset();
-        }
+        newest.draft.reset();
         return {};
     };
     GRAPE_TRY(file_.enter(place).status());

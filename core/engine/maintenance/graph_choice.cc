@@ -39,6 +39,15 @@ bool has_large_graph(const snapshot::Sizes& sizes, const snapshot::VectorSegment
     return segments.graph && segments.graph->segment->count() / 6 >= sizes.partition_vectors_min;
 }
 
+// The number of vectors that lists are for. Without tenants, a graph on disk has none.
+uint64_t vectors_for_lists(const IndexChoice& choice) {
+    if (!can_partition(choice.collection, choice.vector)) return 0;
+    if (choice.tenant_field() != index::list::ListFacts::no_field) return choice.vectors;
+    const bool is_cold =
+        choice.collection.vector(choice.vector).placement == storage::Placement::cold;
+    return is_cold ? 0 : choice.vectors - choice.segments.unindexed();
+}
+
 }  // namespace
 
 // The nodes of a graph can be built in a mapped file, unless the placement is `cold`.
@@ -133,31 +142,43 @@ bool IndexChoice::are_partitions_due(uint64_t percent) const {
            uncovered >= segments.partitioned() / part;
 }
 
-bool needs_regrouping(const snapshot::TenantState& tenants, uint32_t field) {
-    const index::tenant::TenantIndex& index = *tenants.index;
-    return index.is_damaged() || index.facts().field != field ||
-           uint64_t{tenants.covered()} * 5 < index.entries() * 4;
+uint32_t IndexChoice::tenant_field() const {
+    const snapshot::Collection::Field* const field = collection.tenant_field();
+    return field != nullptr ? field->number : index::list::ListFacts::no_field;
 }
 
-bool IndexChoice::are_tenants_due(uint64_t percent) const {
-    const snapshot::Collection::Field* const field = collection.tenant_field();
-    if (field == nullptr || !can_partition(collection, vector)) return false;
-    if (!segments.tenants) {
-        return vectors >= std::max(sizes.partition_vectors_min,
-                                   graph_vectors_min(sizes, collection, vector, percent == 0));
+bool IndexChoice::is_worn(const index::list::ListSet::Part& part) const {
+    return part.file->is_damaged() || part.file->facts().field != tenant_field() ||
+           uint64_t{part.listed} * 5 < uint64_t{part.file->entries()} * 4;
+}
+
+bool IndexChoice::are_lists_due(uint64_t percent) const {
+    const index::list::ListSet& lists = segments.lists;
+    const bool has_tenants = tenant_field() != index::list::ListFacts::no_field;
+    const uint64_t wanted = vectors_for_lists(*this), least = sizes.partition_vectors_min;
+    if (lists.empty()) {
+        return wanted >=
+               (has_tenants
+                    ? std::max(least, graph_vectors_min(sizes, collection, vector, percent == 0))
+                    : 2 * least);
     }
-    const snapshot::TenantState& tenants = *segments.tenants;
-    if (are_tenants_obsolete()) return false;
-    if (needs_regrouping(tenants, field->number)) return true;
+    if (are_lists_obsolete()) return false;
+    if (std::ranges::any_of(lists.parts(), std::bind_front(&IndexChoice::is_worn, this)))
+        return true;
+    const uint64_t listed = lists.listed(), missing = wanted - std::min(wanted, listed);
     if (percent == 0) {
-        return tenants.index->facts().version != shard.version.number ||
-               tenants.index->facts().grouped != tenants.index->entries();
+        const uint64_t first = lists.parts().front().file->facts().version;
+        const auto has_traces = [](const auto& part) {
+            return part.listed != part.file->entries();
+        };
+        return missing != 0 || std::ranges::any_of(lists.parts(), has_traces) ||
+               first != (has_tenants ? shard.version.number
+                                     : lists.parts().back().file->facts().version);
     }
-    // A bulk load would regroup all vectors again and again.
-    const bool is_loading = percent == kUnindexedPercentBusy && !*segments.is_searched;
-    return vectors - tenants.covered() >=
-           std::max<uint64_t>(sizes.partition_vectors_min / 4,
-                              tenants.covered() / (is_loading ? 1 : 16));
+    // A bulk load would group its vectors again and again.
+    if (percent == kUnindexedPercentBusy && !*segments.is_searched)
+        return missing >= std::max(least, listed);
+    return missing > std::max(least / (has_tenants ? 4 : 64), listed / (has_tenants ? 16 : 256));
 }
 
 bool is_index_due(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
@@ -165,7 +186,7 @@ bool is_index_due(const snapshot::Sizes& sizes, const snapshot::Collection& coll
     for (uint32_t vector = 0; vector < shard.vectors.size(); ++vector) {
         const IndexChoice choice{sizes, collection, shard, vector};
         if (choice.is_graph_due(percent) || choice.are_partitions_due(percent) ||
-            choice.are_tenants_due(percent)) {
+            choice.are_lists_due(percent)) {
             return true;
         }
     }
@@ -194,17 +215,17 @@ bool IndexChoice::are_partitions_obsolete() const {
                sizes.partition_vectors_min / 4;
 }
 
-bool IndexChoice::are_tenants_obsolete() const {
-    return segments.tenants &&
-           (collection.tenant_field() == nullptr || vectors <= sizes.partition_vectors_min / 4);
+bool IndexChoice::are_lists_obsolete() const {
+    const bool has_tenants = tenant_field() != index::list::ListFacts::no_field;
+    return !segments.lists.empty() &&
+           vectors_for_lists(*this) <= sizes.partition_vectors_min / (has_tenants ? 4 : 1);
 }
 
 bool IndexChoice::is_draft_obsolete() const {
     if (segments.draft == nullptr) return false;
     const DraftKind kind = kind_of_draft(*segments.draft);
-    return !(kind == DraftKind::tenants ? are_tenants_due(0)
-             : kind == DraftKind::graph ? is_graph_due(0)
-                                        : is_graph_replaced());
+    return kind == DraftKind::tenants ||
+           !(kind == DraftKind::graph ? is_graph_due(0) : is_graph_replaced());
 }
 
 bool has_obsolete_index(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
@@ -212,7 +233,9 @@ bool has_obsolete_index(const snapshot::Sizes& sizes, const snapshot::Collection
     for (uint32_t vector = 0; vector < shard.vectors.size(); ++vector) {
         const IndexChoice choice{sizes, collection, shard, vector};
         if (choice.is_graph_obsolete() || choice.are_partitions_obsolete() ||
-            choice.are_tenants_obsolete() || choice.is_draft_obsolete()) {
+            choice.are_lists_obsolete() || choice.is_draft_obsolete() ||
+            std::ranges::count(choice.segments.lists.parts(), 0u,
+                               &index::list::ListSet::Part::listed) != 0) {
             return true;
         }
     }

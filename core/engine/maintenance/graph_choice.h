@@ -43,10 +43,15 @@ struct IndexChoice {
     bool are_partitions_due(uint64_t percent) const;
     // Whether vectors in memory are flushed for partitions, because no graph will take them.
     bool has_only_partitions() const;
-    // Whether a field has the option `is_tenant`, there are `partition_vectors_min` vectors, and
-    // the tenant index needs regrouping or lacks a sixteenth of them. With 0 percent, any change is
-    // enough.
-    bool are_tenants_due(uint64_t percent) const;
+    // Whether the lists lack more than a small part of the vectors that they are for, or have a
+    // file to replace. They are for all vectors if a field has the option `is_tenant` and there are
+    // `partition_vectors_min`, and otherwise for those of a graph in memory that has twice as many.
+    // With 0 percent, any change is enough.
+    bool are_lists_due(uint64_t percent) const;
+    // The number of the tenant field, or ListFacts::no_field.
+    uint32_t tenant_field() const;
+    // Whether the file is damaged, is for another field, or a fifth of its entries is unused.
+    bool is_worn(const index::list::ListSet::Part& part) const;
 
     // Whether the graph has deleted nodes, and too few vectors remain to replace it, or whether it
     // is useless and a new one would be too large. With `erases`, one deleted node is enough.
@@ -54,8 +59,8 @@ struct IndexChoice {
     // Whether too few vectors remain in the partitions, or their multi-vectors are to have no
     // index.
     bool are_partitions_obsolete() const;
-    // Whether the field is gone, or too few vectors remain.
-    bool are_tenants_obsolete() const;
+    // Whether too few vectors remain that the lists are for.
+    bool are_lists_obsolete() const;
     // Whether no build would continue from the draft.
     bool is_draft_obsolete() const;
 };
@@ -66,8 +71,6 @@ bool is_index_due(const snapshot::Sizes& sizes, const snapshot::Collection& coll
 bool has_obsolete_index(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                         const snapshot::ShardState& shard);
 
-// Whether the index is damaged, is for another field, or a fifth of its entries is outdated.
-bool needs_regrouping(const snapshot::TenantState& tenants, uint32_t field);
 // Whether the next graph must be built from scratch, because this one is damaged or not measured.
 bool is_unusable(const snapshot::GraphState& graph);
 // Whether it is unusable, or a fifth of its nodes is deleted.

@@ -65,20 +65,4 @@ std::shared_ptr<const index::partition::PartitionIndex> open_partition_draft(
     return index.ok() && (*index)->verify_file().ok() ? *index : nullptr;
 }
 
-std::optional<snapshot::TenantState> open_tenant_draft(snapshot::Services& services,
-                                                       const CurrentVector& vector) {
-    const auto open = [&]() -> Result<snapshot::TenantState> {
-        GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob,
-                     open_draft(services, vector, DraftKind::tenants));
-        GRAPE_ASSIGN(auto index, index::tenant::TenantIndex::open(
-                                     std::move(blob), vector.collection->vector(vector.number).id,
-                                     vector.collection->flat_shape(vector.number)));
-        GRAPE_TRY(index->set_curves(vector.segments().draft->recall));
-        GRAPE_TRY(index->verify());
-        return snapshot::TenantState::of(std::move(index), vector.segments().all);
-    };
-    Result<snapshot::TenantState> opened = open();
-    return opened.ok() ? std::optional(*std::move(opened)) : std::nullopt;
-}
-
 }  // namespace grape::engine::maintenance

@@ -7,6 +7,7 @@
 
 namespace grape::engine::maintenance {
 
+// Only version 0.4 has written drafts for tenants.
 enum class DraftKind : uint8_t { graph, partitions, tenants };
 DraftKind kind_of_draft(const storage::SegmentRecord& draft);
 
@@ -18,8 +19,6 @@ bool is_draft_due(const snapshot::Sizes& sizes, uint64_t saved, uint64_t linked,
 // Return nothing if the vector has no draft of this kind, or if it is damaged.
 base::Result<std::optional<snapshot::GraphState>> open_graph_draft(snapshot::Services& services,
                                                                    const CurrentVector& vector);
-std::optional<snapshot::TenantState> open_tenant_draft(snapshot::Services& services,
-                                                       const CurrentVector& vector);
 std::shared_ptr<const index::partition::PartitionIndex> open_partition_draft(
     snapshot::Services& services, const CurrentVector& vector);
 

@@ -6,9 +6,9 @@
 
 #include "core/base/nomem.h"
 #include "core/engine/maintenance/index_marks.h"
+#include "core/engine/maintenance/list_build.h"
 #include "core/engine/maintenance/partition_build.h"
 #include "core/engine/maintenance/recall_check.h"
-#include "core/engine/maintenance/tenant_build.h"
 
 namespace grape::engine::maintenance {
 
@@ -29,7 +29,7 @@ void look_for_damage(const snapshot::CollectionState& collection) {
     for (const snapshot::VectorSegments& segments : shard->vectors) {
         if (segments.graph) static_cast<void>(segments.graph->segment->verify_file());
         if (segments.partitions) static_cast<void>(segments.partitions->index->verify_file());
-        if (segments.tenants) static_cast<void>(segments.tenants->index->verify());
+        for (const auto& part : segments.lists.parts()) static_cast<void>(part.file->verify());
     }
 }
 
@@ -271,7 +271,7 @@ Status GraphWorker::update(GraphPlan plan, uint64_t percent, const std::function
     };
     GRAPE_TRY(for_each(due, [&] { return update_graph(plan, percent, stop); }));
     GRAPE_TRY(for_each(all, [&] { return update_partitions(plan, percent, !refused.ok(), stop); }));
-    GRAPE_TRY(for_each(all, [&] { return update_tenants(plan, percent, stop); }));
+    GRAPE_TRY(for_each(all, [&] { return update_lists(plan, percent, stop); }));
     // A draft that no build has finished may have deleted vectors.
     if (percent == 0 && has_drafts(services_, collection))
         GRAPE_TRY(clean(collection, Cleaning::drafts));
@@ -283,20 +283,21 @@ Status GraphWorker::clean(uint32_t collection, Cleaning cleaning) {
     return delete_unused_indexes(services_, commit_queue_, collection, cleaning);
 }
 
-Status GraphWorker::update_tenants(const GraphPlan& plan, uint64_t percent,
-                                   const std::function<bool()>& stop) {
+Status GraphWorker::update_lists(const GraphPlan& plan, uint64_t percent,
+                                 const std::function<bool()>& stop) {
     bool flushes = false;
     {
         GRAPE_ASSIGN(const CurrentVector now, plan.current(services_));
-        if (now.shard == nullptr || !now.choice(services_.sizes).are_tenants_due(percent))
-            return {};
-        // A flush also completes the payload index.
-        const auto* const field = now.shard->field(now.collection->tenant_field()->number);
-        flushes = now.shard->checkpoint != now.shard->version.number ||
-                  (field != nullptr && (field->covered_after != 0 || field->is_damaged()));
+        if (now.shard == nullptr || !now.choice(services_.sizes).are_lists_due(percent)) return {};
+        if (const auto* const tenants = now.collection->tenant_field()) {
+            // A flush also completes the payload index.
+            const auto* const field = now.shard->field(tenants->number);
+            flushes = now.shard->checkpoint != now.shard->version.number ||
+                      (field != nullptr && (field->covered_after != 0 || field->is_damaged()));
+        }
     }
     if (flushes) GRAPE_TRY(background_.flush_collection(plan.collection));
-    return build_tenants(services_, commit_queue_, plan, percent == 0, stop, counts_);
+    return build_lists(services_, commit_queue_, plan, percent == 0, stop, counts_);
 }
 
 // The vectors may have outgrown graphs during the flush.

@@ -77,8 +77,8 @@ class GraphWorker final : public commit::CommitObserver {
                               const std::function<bool()>& stop);
     base::Status update_partitions(const GraphPlan& plan, uint64_t percent, bool graph_failed,
                                    const std::function<bool()>& stop);
-    base::Status update_tenants(const GraphPlan& plan, uint64_t percent,
-                                const std::function<bool()>& stop);
+    base::Status update_lists(const GraphPlan& plan, uint64_t percent,
+                              const std::function<bool()>& stop);
     base::Status clean(uint32_t collection, Cleaning cleaning);
     void note_failure(uint32_t collection, const base::Status& failure) const;
 

@@ -54,7 +54,8 @@ Status delete_unused_indexes(snapshot::Services& services, commit::CommitQueue& 
             snapshot::VectorSegments& segments = shard.state->vectors[vector];
             if (choice.is_graph_obsolete(cleaning != Cleaning::obsolete)) segments.delete_graph();
             if (choice.are_partitions_obsolete()) segments.delete_partitions();
-            if (choice.are_tenants_obsolete()) segments.tenants.reset();
+            if (choice.are_lists_obsolete()) segments.lists = {};
+            segments.lists.remove_unused();
             if (cleaning == Cleaning::drafts || choice.is_draft_obsolete()) segments.draft.reset();
         }
         return remove_unused_records(staged, shard, files);

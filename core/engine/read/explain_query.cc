@@ -34,7 +34,7 @@ base::Status explain_search(const ShardReader& reader, const request::ExplainQue
     }
     const query::SearchWay way = query::way_of(space, plan);
     out.search = query::way_name(way);
-    if (space.graph != nullptr || space.partitions != nullptr || space.tenants != nullptr)
+    if (space.graph != nullptr || space.partitions != nullptr || space.lists != nullptr)
         out.recall = query::expected_recall(space, plan);
     return {};
 }

@@ -4,6 +4,7 @@
 #include "core/engine/read/pages.h"
 #include "core/engine/read/plain_search.h"
 #include "core/engine/read/reply_points.h"
+#include "core/engine/read/search_threads.h"
 #include "core/query/example_search.h"
 #include "core/query/multi_search.h"
 
@@ -48,8 +49,8 @@ bool make_exact_like_first_page(const query::StageSource& source, uint64_t limit
 class SearchBatch {
   public:
     SearchBatch(const snapshot::Services& services, const ReadView& view,
-                std::span<const request::QueryPoints> requests)
-        : services_(services), view_(view), requests_(requests) {}
+                std::span<const request::QueryPoints> requests, uint32_t threads = 1)
+        : services_(services), view_(view), requests_(requests), threads_(threads) {}
 
     Result<reply::QueryBatchReply> run();
     // After an error, the index of the request that caused it, if that is known.
@@ -74,6 +75,7 @@ class SearchBatch {
     const snapshot::Services& services_;
     const ReadView view_;
     const std::span<const request::QueryPoints> requests_;
+    const uint32_t threads_;
     std::vector<Search> searches_;
     std::vector<PointList> lists_;
     reply::QueryBatchReply out_;
@@ -117,7 +119,8 @@ Status SearchBatch::run_part() {
     failed_ = first;
     GRAPE_ASSIGN(const std::shared_ptr<const ShardReader> reader,
                  ShardReader::open(services_, view_, collection));
-    const query::StageSource source = stage_source(services_, reader->shard());
+    query::StageSource source = stage_source(services_, reader->shard());
+    source.for_each_part = on_threads(services_, reader->shard(), threads_);
     std::vector<query::Stage> stages;
     uint64_t bytes = 0;
     for (const request::QueryPoints& request : requests_.subspan(first)) {
@@ -195,10 +198,7 @@ query::SearchSpace search_space(const snapshot::ShardSnapshot& shard, uint32_t n
         space.deleted_nodes = &segments.graph->deleted;
         space.scratch = segments.graph->scratch.get();
     }
-    if (segments.tenants) {
-        space.tenants = segments.tenants->index.get();
-        space.outdated_rows = &segments.tenants->outdated;
-    }
+    if (!segments.lists.empty()) space.lists = &segments.lists;
     // Do not use cached quantised vectors inside a transaction: it may overwrite vectors in its
     // own in-memory segment, and the cache would then be wrong.
     if (shard.published()) space.unindexed = segments.codes.get();
@@ -246,9 +246,10 @@ Result<reply::QueryReply> query_points(const snapshot::Services& services, const
 }
 
 Result<reply::QueryBatchReply> query_batch(const snapshot::Services& services, const ReadView& view,
-                                           std::span<const request::QueryPoints> requests) {
+                                           std::span<const request::QueryPoints> requests,
+                                           uint32_t threads) {
     GRAPE_TRY(check_batch_results(view, requests));
-    SearchBatch batch(services, view, requests);
+    SearchBatch batch(services, view, requests, threads);
     Result<reply::QueryBatchReply> out = batch.run();
     if (out.ok() || !batch.failed()) return out;
     return out.status().within(base::cat("searches[", *batch.failed(), "]"));

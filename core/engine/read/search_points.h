@@ -15,7 +15,8 @@ base::Result<reply::QueryReply> query_points(const snapshot::Services& services,
 // Consecutive requests for the same collection are searched together.
 base::Result<reply::QueryBatchReply> query_batch(const snapshot::Services& services,
                                                  const ReadView& view,
-                                                 std::span<const request::QueryPoints> requests);
+                                                 std::span<const request::QueryPoints> requests,
+                                                 uint32_t threads = 1);
 
 // Runs one round of a page or of groups. Overwrites `trace` unless it is null.
 base::Result<Round> run_round(const query::StageSource& source, QueryPlanner& planner,

@@ -25,7 +25,8 @@ struct IndexLoad {
     }
     Status load_graph(const SegmentRecord& record) const;
     Status load_partitions(const SegmentRecord& record) const;
-    Status load_tenants(const SegmentRecord& record) const;
+    Status load_lists() const;
+    void warn(std::string_view what, const Status& loaded) const;
     void load(const SegmentRecord& record) const;
 };
 
@@ -68,18 +69,31 @@ Status IndexLoad::load_partitions(const SegmentRecord& record) const {
     return {};
 }
 
-Status IndexLoad::load_tenants(const SegmentRecord& record) const {
-    if (!is_dense()) return Status::make_corrupt("only dense vectors are ordered by tenant");
-    GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob, open(record));
-    GRAPE_ASSIGN(auto index, index::tenant::TenantIndex::open(std::move(blob), about().id,
-                                                              collection.flat_shape(vector)));
-    GRAPE_TRY(index->set_curves(record.recall));
-    if (index->facts().version != record.checkpoint || record.checkpoint > inputs.version.number) {
-        return index->damaged("they do not match the vectors");
+// Records are in the order of their ids, which is that of the files' ages.
+Status IndexLoad::load_lists() const {
+    std::vector<index::list::ListSet::Part> parts;
+    for (const auto& [key, record] : inputs.segments) {
+        if (key.index != storage::kGraphIndexBase + about().id || record.role != IndexRole::lists)
+            continue;
+        if (!is_dense()) return Status::make_corrupt("only dense vectors have lists");
+        GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob, open(record));
+        const auto file =
+            index::list::ListFile::open(std::move(blob), about().id, collection.flat_shape(vector));
+        if (file.status().code() == base::Code::unsupported) continue;
+        GRAPE_TRY(file.status());
+        if ((*file)->facts().version != record.checkpoint ||
+            record.checkpoint > inputs.version.number)
+            return (*file)->damaged("they do not match the vectors");
+        parts.push_back({*file, record.segment_id});
     }
-    GRAPE_ASSIGN(segments.tenants, snapshot::TenantState::of(std::move(index), segments.all));
-    segments.tenants->id = record.segment_id;
+    GRAPE_ASSIGN(segments.lists, index::list::ListSet::of(std::move(parts), segments.all));
     return {};
+}
+
+void IndexLoad::warn(std::string_view what, const Status& loaded) const {
+    if (loaded.ok()) return;
+    services.warn(collection, what, " of vector '", about().name, "': ", loaded.to_string(), "; ",
+                  what, " will be rebuilt");
 }
 
 void IndexLoad::load(const SegmentRecord& record) const {
@@ -87,9 +101,6 @@ void IndexLoad::load(const SegmentRecord& record) const {
     std::string_view what;
     if (record.role == IndexRole::draft) {
         segments.draft = std::make_shared<SegmentRecord>(record);
-    } else if (record.role == IndexRole::tenants) {
-        what = "the tenant index";
-        loaded = load_tenants(record);
     } else if (snapshot::PartitionState::owns(record)) {
         what = "the partitions";
         if (loaded = load_partitions(record); !loaded.ok()) segments.delete_partitions();
@@ -97,9 +108,7 @@ void IndexLoad::load(const SegmentRecord& record) const {
         what = "the graph";
         if (loaded = load_graph(record); !loaded.ok()) segments.delete_graph();
     }
-    if (loaded.ok()) return;
-    services.warn(collection, what, " of vector '", about().name, "': ", loaded.to_string(), "; ",
-                  what, " will be rebuilt");
+    warn(what, loaded);
 }
 
 }  // namespace
@@ -113,12 +122,13 @@ void load_indexes(const snapshot::Services& services, const snapshot::Collection
         for (const bool partitions : {false, true}) {
             for (const auto& [key, record] : inputs.segments) {
                 if (key.index == storage::kGraphIndexBase + load.about().id &&
-                    record.role <= IndexRole::draft &&
+                    record.role <= IndexRole::draft && record.role != IndexRole::lists &&
                     snapshot::PartitionState::owns(record) == partitions) {
                     load.load(record);
                 }
             }
         }
+        load.warn("the lists", load.load_lists());
         if (!load.is_dense() || (!segments.graph && !segments.partitions)) continue;
         segments.codes = std::make_shared<index::unindexed::UnindexedVectors>(
             collection.flat_shape(vector), &services.pinned_memory);

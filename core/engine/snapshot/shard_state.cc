@@ -17,6 +17,14 @@ storage::SegmentRecord PartitionState::record() const {
             index->curve().encode()};
 }
 
+storage::SegmentRecord record_of(const index::list::ListSet::Part& part) {
+    return {.blob = part.file->blob().identity(),
+            .segment_id = part.id,
+            .count = part.file->entries(),
+            .checkpoint = part.file->facts().version,
+            .role = storage::IndexRole::lists};
+}
+
 std::shared_ptr<query::RecallWatch> VectorSegments::make_watch() {
     return std::make_shared<query::RecallWatch>();
 }
@@ -60,7 +68,7 @@ std::vector<storage::SegmentRecord> VectorSegments::index_records() const {
     std::vector<storage::SegmentRecord> out;
     if (graph) out.push_back(graph->record());
     if (partitions) out.push_back(partitions->record());
-    if (tenants) out.push_back(tenants->record());
+    for (const index::list::ListSet::Part& part : lists.parts()) out.push_back(record_of(part));
     if (draft != nullptr) out.push_back(*draft);
     return out;
 }
@@ -68,7 +76,8 @@ std::vector<storage::SegmentRecord> VectorSegments::index_records() const {
 bool VectorSegments::uses(const storage::SegmentRecord& record) const {
     const uint32_t id = record.segment_id;
     return (graph && graph->id == id) || (partitions && partitions->id == id) ||
-           (tenants && tenants->id == id) || (draft != nullptr && draft->segment_id == id);
+           std::ranges::count(lists.parts(), id, &index::list::ListSet::Part::id) != 0 ||
+           (draft != nullptr && draft->segment_id == id);
 }
 
 void VectorSegments::delete_graph() {
@@ -129,7 +138,7 @@ size_t ShardState::heap_bytes() const {
         bytes += each.sparse->heap_bytes();
         if (each.graph) bytes += each.graph->scratch->heap_bytes();
         if (each.partitions) bytes += each.partitions->index->heap_bytes();
-        if (each.tenants) bytes += each.tenants->index->heap_bytes();
+        bytes += each.lists.heap_bytes();
         if (each.codes != nullptr) bytes += each.codes->heap_bytes();
     }
     return bytes;
@@ -181,9 +190,8 @@ void ShardState::mark_deleted(uint32_t vector, Location location, uint64_t write
     if (segment == nullptr || !segment->mark_deleted(location.position, writer)) return;
     if (segment->indexed.test(location.position))
         mark_node_deleted(vectors[vector], *segment, location.position, writer);
-    std::optional<TenantState>& tenants = vectors[vector].tenants;
-    if (tenants && !tenants->mark_deleted(*segment, location.position, writer).ok())
-        tenants.reset();
+    index::list::ListSet& lists = vectors[vector].lists;
+    if (!lists.mark_deleted(*segment, location.position, writer).ok()) lists = {};
 }
 
 // If the node cannot be found, for example because its file is unreadable, drops the whole graph:

@@ -19,7 +19,7 @@
 #include "core/engine/snapshot/row_hints.h"
 #include "core/engine/snapshot/row_set_cache.h"
 #include "core/engine/snapshot/row_table.h"
-#include "core/engine/snapshot/tenant_state.h"
+#include "core/index/list/list_set.h"
 #include "core/index/partition/partition_index.h"
 #include "core/index/sparse/segment_indexes.h"
 #include "core/index/vector_memory_segment.h"
@@ -43,6 +43,8 @@ struct PartitionState {
     static bool owns(const storage::SegmentRecord& record) { return record.checkpoint != 0; }
 };
 
+storage::SegmentRecord record_of(const index::list::ListSet::Part& part);
+
 // The segments of one named vector, in any order, except that an in-memory segment that still
 // accepts vectors comes last.
 struct VectorSegments {
@@ -50,7 +52,7 @@ struct VectorSegments {
     bool last_is_open = false;  // whether the last segment accepts new vectors
     std::optional<GraphState> graph;
     std::optional<PartitionState> partitions;
-    std::optional<TenantState> tenants;
+    index::list::ListSet lists;
     // The record of an unfinished graph, or of unfinished partitions that will replace the graph.
     // The next build continues from it. May be null.
     std::shared_ptr<const storage::SegmentRecord> draft;

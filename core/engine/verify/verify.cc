@@ -240,10 +240,10 @@ void Verifier::verify_segments(const snapshot::Collection& collection,
         const Status partitions = verify_partitions(shard.vectors[vector], shard.rows.high(), out_);
         check(partitions, base::cat(where, ": the partitions of vector '",
                                     collection.vector(vector).name, "'"));
-        const Status tenants = verify_tenants(shard.vectors[vector], out_);
-        check(tenants, base::cat(where, ": the tenant index of vector '",
-                                 collection.vector(vector).name, "'"));
-        if (!graph.ok() || !partitions.ok() || !tenants.ok()) {
+        const Status lists = verify_lists(shard.vectors[vector], out_);
+        check(lists,
+              base::cat(where, ": the lists of vector '", collection.vector(vector).name, "'"));
+        if (!graph.ok() || !partitions.ok() || !lists.ok()) {
             services_.on_damaged_graph(collection.number());
         }
         for (const index::SegmentView& segment : shard.vectors[vector].all) {

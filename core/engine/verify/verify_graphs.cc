@@ -70,19 +70,12 @@ base::Status verify_partitions(const snapshot::VectorSegments& segments, uint32_
     return wrong == 0 ? base::Status() : index.damaged(base::cat(wrong, " flags are wrong"));
 }
 
-base::Status verify_tenants(const snapshot::VectorSegments& segments, reply::VerifyReply& out) {
-    if (!segments.tenants) return {};
-    const index::tenant::TenantIndex& index = *segments.tenants->index;
-    ++out.files;
-    out.pages += index.blob().identity().size_bytes / storage::blobs::kBlobPageBytes;
-    GRAPE_TRY(index.verify());
-    GRAPE_ASSIGN(const snapshot::TenantState again,
-                 snapshot::TenantState::of(segments.tenants->index, segments.all));
-    uint64_t wrong = 0;
-    for (uint32_t row = 0; row < index.rows(); ++row) {
-        wrong += again.outdated.test(row) != segments.tenants->outdated.test(row) ? 1 : 0;
+base::Status verify_lists(const snapshot::VectorSegments& segments, reply::VerifyReply& out) {
+    for (const index::list::ListSet::Part& part : segments.lists.parts()) {
+        ++out.files;
+        out.pages += part.file->blob().identity().size_bytes / storage::blobs::kBlobPageBytes;
     }
-    return wrong == 0 ? base::Status() : index.damaged(base::cat(wrong, " flags are wrong"));
+    return segments.lists.verify(segments.all);
 }
 
 }  // namespace grape::engine::verify

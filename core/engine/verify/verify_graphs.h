@@ -15,6 +15,6 @@ base::Status verify_graph(const snapshot::VectorSegments& segments, uint32_t row
 // The same for the partitions: each marked vector must have one entry.
 base::Status verify_partitions(const snapshot::VectorSegments& segments, uint32_t rows_high,
                                reply::VerifyReply& out);
-base::Status verify_tenants(const snapshot::VectorSegments& segments, reply::VerifyReply& out);
+base::Status verify_lists(const snapshot::VectorSegments& segments, reply::VerifyReply& out);
 
 }  // namespace grape::engine::verify

@@ -10,7 +10,7 @@
 
 #include "core/index/graph/graph_header.h"
 #include "core/index/graph/projection.h"
-#include "core/index/packing/sketches.h"
+#include "core/index/packing/code_packer.h"
 #include "core/index/vector_segment.h"
 
 namespace grape::index::graph {
@@ -39,9 +39,6 @@ struct BuiltGraph {
     std::unique_ptr<const Projection> projection;
     GraphMemory projected;            // the projected code of each node
     std::vector<uint32_t> originals;  // for each copy: the position of its original in `order`
-    std::unique_ptr<const packing::Sketches> sketches;  // null: the file gets none
-    AlignedBytes region_centres;                        // empty: the sketches get no regions
-    std::vector<uint8_t> regions;                       // by node
 
     vector::codes::Packing packing() const {
         return packer == nullptr ? vector::codes::Packing::none : packer->packing();

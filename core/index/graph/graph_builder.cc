@@ -486,10 +486,6 @@ Status GraphBuilder::project() {
 
 Status GraphBuilder::tune() {
     GRAPE_TRY(tune_graph(graph_, formats_, *workers_, *stop_));
-    if (linked_ >= options_.sketches_nodes_min) graph_.sketches = train_sketches(graph_);
-    if (graph_.sketches != nullptr && linked_ >= options_.regions_nodes_min) {
-        GRAPE_TRY(add_regions(graph_, *workers_, *stop_));
-    }
     scratch_.clear();
     workers_.reset();
     step_ = nullptr;

@@ -35,9 +35,6 @@ struct GraphBuildOptions {
     uint64_t block_bytes_max = UINT64_MAX;
     // Quantises the vectors of a new graph. If it is missing, the build trains one.
     std::optional<CodeScale> scale = std::nullopt;
-    // With this many nodes, the file gets sketches (packing/sketches.h) if they suit the vectors.
-    uint32_t sketches_nodes_min = 32'768;
-    uint32_t regions_nodes_min = 262'144;  // the same for their regions (packing/regions.h)
 };
 
 // Copies the stored vectors of the new entries [first, first + count) to `out`, without gaps.

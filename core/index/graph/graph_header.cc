@@ -7,8 +7,7 @@
 
 #include "core/base/bytes.h"
 #include "core/index/graph/projection.h"
-#include "core/index/packing/regions.h"
-#include "core/index/packing/sketches.h"
+#include "core/index/packing/code_packer.h"
 
 namespace grape::index::graph {
 namespace {
@@ -113,12 +112,11 @@ bool GraphHeader::is_sane() const {
     return count > uint64_t{zero_nodes} + copies && has_floats <= 1 &&
            (has_floats == 0 || (packing == 0 && neighbours.bits == 0)) &&
            (sketch_rows == 0 || (packing == 0 && has_floats == 0)) &&
-           regions <= (sketch_rows == 0 ? 0 : packing::Regions::count_max) && count < kNoNode &&
-           entry_points > 0 && entry_points <= kStoredEntryPointsMax && degree > 0 &&
-           degree <= kDegreeMaxStored && degree % kDegreeStep == 0 &&
-           packing <= vector::codes::kPackingMax && has_sane_neighbours(*this) && defaults.ef > 0 &&
-           defaults.ef <= SearchDefaults::ef_max && std::isfinite(defaults.slack) &&
-           defaults.slack >= 0;
+           regions <= (sketch_rows == 0 ? 0 : 255) && count < kNoNode && entry_points > 0 &&
+           entry_points <= kStoredEntryPointsMax && degree > 0 && degree <= kDegreeMaxStored &&
+           degree % kDegreeStep == 0 && packing <= vector::codes::kPackingMax &&
+           has_sane_neighbours(*this) && defaults.ef > 0 && defaults.ef <= SearchDefaults::ef_max &&
+           std::isfinite(defaults.slack) && defaults.slack >= 0;
 }
 
 GraphLayout::GraphLayout(const GraphHeader& header, const GraphShape& shape) {
@@ -149,10 +147,10 @@ GraphLayout::GraphLayout(const GraphHeader& header, const GraphShape& shape) {
         codes = align_up(codes);
         end = codes + shape.code_bytes() * stored;
     }
-    sketches = align_up(end);
     if (header.sketch_rows != 0) {
-        const uint64_t record = packing::Sketches::record_bytes(shape.code_bytes());
-        end = sketches + shape.code_bytes() + record * header.sketch_rows;
+        const uint64_t record =
+            align_up(12 + shape.code_bytes() / (shape.code_bytes() >= 256 ? 8 : 4));
+        end = align_up(end) + shape.code_bytes() + record * header.sketch_rows;
     }
     if (header.regions != 0)
         end += uint64_t{shape.code_bytes()} * header.regions + header.sketch_rows;

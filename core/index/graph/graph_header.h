@@ -62,8 +62,8 @@ struct GraphHeader {
     SearchDefaults defaults;
     uint32_t zero_nodes = 0, copies = 0;  // included in `count`
     uint32_t has_floats = 0;
-    uint32_t sketch_rows = 0;  // the rows below this have sketches (packing/sketches.h)
-    uint32_t regions = 0;      // see packing/regions.h
+    // Version 0.4 has appended a sketch for each row, and regions. They are not used.
+    uint32_t sketch_rows = 0, regions = 0;
 
     uint32_t version() const;
     uint32_t linked_nodes() const { return count - zero_nodes - copies; }
@@ -79,7 +79,7 @@ struct GraphHeader {
 struct GraphLayout {
     BlockShape block;
     uint64_t centres, entry_points, packer, rows, versions, sorted, originals, projection, roots,
-        blocks, codes, sketches, end;
+        blocks, codes, end;
     uint32_t root_count;
     GraphLayout(const GraphHeader& header, const GraphShape& shape);
 };

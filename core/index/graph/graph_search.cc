@@ -193,114 +193,12 @@ Status compare_rows(const GraphSegment& segment, const GraphQuery& query, const 
     return {};
 }
 
-// The number of candidates that may be results. If a filter may still reject some, it is all.
-size_t result_rank(const GraphQuery& query, const CandidatePool& pool) {
-    return query.test == nullptr || query.test_is_exact ? query.k : pool.capacity();
-}
-
-// The code distance beyond which no node is a result.
-double result_bound(const GraphSegment& segment, const GraphQuery& query,
-                    const CandidatePool& pool) {
-    const size_t rank = result_rank(query, pool);
-    if (rank == 0 || pool.answers() < rank) return UINT32_MAX;
-    const double distance = pool.distance_at(rank - 1);
-    return distance + segment.scale().blur(distance);
-}
-
-// A search takes this many times as many rows as lie before its last result, and this part of all.
-constexpr size_t kRegionPatience = 4, kRegionPart = 4;
-
-// How many of the ordered rows the search needs, according to its results so far.
-Result<size_t> rows_needed(const GraphSegment& segment, const GraphQuery& query,
-                           const packing::Regions::Order& order, const CandidatePool& pool) {
-    std::vector<uint32_t> nodes;
-    const size_t rank = result_rank(query, pool);
-    pool.each_answer([&](uint32_t, uint32_t node) {
-        nodes.push_back(node);
-        segment.prefetch_row(node);
-        return nodes.size() < rank;
-    });
-    uint64_t last = nodes.size() < rank ? order.rows.size() : 0;
-    for (const uint32_t node : nodes) {
-        GRAPE_ASSIGN(const uint32_t row, segment.row(node));
-        last = std::max<uint64_t>(last, order.ends[segment.regions().of_row(row)]);
-    }
-    return static_cast<size_t>(std::min<uint64_t>(last * kRegionPatience, order.rows.size()));
-}
-
-// Like compare_rows(), but only for the rows that their sketches do not rule out. Those that are
-// likely to be results come first, because they lower the bound.
-template <typename Nodes>
-Status compare_sketches(const GraphSegment& segment, const GraphQuery& query, const BeamQuery& beam,
-                        Nodes& nodes, BeamScratch& scratch, GraphReply* reply) {
-    using Near = packing::SketchScan::Near;
-    constexpr size_t kFirstRows = 32, kRowsMax = 8192, kCodesAtOnce = 24, kOrderedRowsMin = 4096;
-    const packing::SketchScan scan(*segment.sketches(), segment.sketch_records(), beam.code,
-                                   query.deviations);
-    const auto all = [](uint32_t) { return true; };
-    const auto score = [&](std::span<const Near> rest) -> Status {
-        for (std::vector<uint32_t> fresh; !rest.empty(); fresh.clear()) {
-            GRAPE_TRY(query.stop.check());
-            const double bound = result_bound(segment, query, scratch.pool);
-            for (; !rest.empty() && fresh.size() < kCodesAtOnce; rest = rest.subspan(1)) {
-                const uint32_t node = rest.front().node, original = segment.original_of(node);
-                if (original == kNoNode) return segment.bad_link();
-                const bool is_deleted = query.deleted != nullptr && query.deleted->test(node);
-                if (rest.front().least > bound || is_deleted) continue;
-                if (scratch.visited.visit(original)) fresh.push_back(original);
-            }
-            reply->visits += fresh.size();
-            if (!score_into_pool(nodes, beam, fresh, scratch.pool, all)) return nodes.status();
-        }
-        return {};
-    };
-    std::vector<Near> pending;
-    // Scores those whose `value` is within the bound.
-    const auto score_within = [&](float Near::*value, std::ptrdiff_t from) -> Status {
-        const double bound = result_bound(segment, query, scratch.pool);
-        const auto first = std::partition(pending.begin() + from, pending.end(),
-                                          [&](const Near& each) { return each.*value > bound; });
-        std::ranges::sort(first, pending.end(), {},
-                          [](const Near& each) { return std::pair(each.likely, each.node); });
-        GRAPE_TRY(score({first, pending.end()}));
-        pending.erase(first, pending.end());
-        return {};
-    };
-    // A search for a recall above 0.995 takes all rows.
-    const bool is_ordered =
-        !segment.regions().empty() && query.rows->size() > kOrderedRowsMin && query.deviations < 3;
-    const packing::Regions::Order order =
-        is_ordered ? segment.regions().order(beam.code, *query.rows) : packing::Regions::Order();
-    const std::span<const uint32_t> rows = is_ordered ? order.rows : *query.rows;
-    size_t size = kFirstRows;
-    for (size_t done = 0, needed = is_ordered ? rows.size() / kRegionPart + 1 : rows.size();
-         done < std::min(needed, rows.size());) {
-        GRAPE_TRY(query.stop.check());
-        const auto part = rows.subspan(done, std::min(size, needed - done));
-        size = std::min(size * 3, kRowsMax);
-        done += part.size();
-        const auto before = std::ssize(pending);
-        GRAPE_TRY(segment.check_sketches(part));
-        scan.find(part, result_bound(segment, query, scratch.pool), pending);
-        GRAPE_TRY(score_within(&Near::likely, before));
-        if (done < needed) continue;
-        GRAPE_TRY(score_within(&Near::least, 0));
-        pending.clear();
-        if (!is_ordered) break;
-        GRAPE_ASSIGN(needed, rows_needed(segment, query, order, scratch.pool));
-    }
-    reply->complete = true;
-    return {};
-}
-
 // Compares the rows in query.rows if there are any; otherwise searches the graph.
 template <typename Nodes>
 Status find_in(const GraphSegment& segment, const GraphQuery& query, const BeamQuery& beam,
                Nodes& nodes, BeamScratch& scratch, GraphReply* reply) {
     if (query.rows == nullptr) return search_nodes(segment, query, beam, nodes, scratch, reply);
-    return segment.sketches() != nullptr
-               ? compare_sketches(segment, query, beam, nodes, scratch, reply)
-               : compare_rows(segment, query, beam, nodes, scratch, reply);
+    return compare_rows(segment, query, beam, nodes, scratch, reply);
 }
 
 // Returns what packed the codes that the search compares, or null.

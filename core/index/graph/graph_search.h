@@ -42,14 +42,13 @@ struct GraphQuery {
     std::span<const uint32_t> avoided;
     packing::CodeUse codes;
     const base::ChunkedBitset* deleted = nullptr;  // deleted nodes
-    RowTest* test = nullptr;     // filter; matches() is called at most once per candidate
-    bool test_is_exact = false;  // whether all rows that pass may_match() also pass matches()
-    uint64_t visits_max = UINT64_MAX;
+    RowTest* test = nullptr;           // filter; matches() is called at most once per candidate
+    bool test_is_exact = false;        // whether all rows that pass may_match() also pass matches()
+    uint64_t visits_max = UINT64_MAX;  // a search without results gives up if it expects a third
     // If set, the codes of these rows are compared instead of searching the graph. The rows must be
     // in ascending order; those without a node are skipped.
     const std::vector<uint32_t>* rows = nullptr;
-    double deviations = 2.3;  // of sketches that rule out some of these rows; see SketchScan
-    double missed_max = 1;    // the share of the results that packed codes may hide
+    double missed_max = 1;  // the share of the results that packed codes may hide
     ExactKeys exact_keys;
     TopK* top = nullptr;  // may already hold results, which reduce the number of exact scores
     StopToken stop = {};

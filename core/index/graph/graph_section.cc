@@ -6,7 +6,6 @@
 #include "core/index/graph/block_encoder.h"
 #include "core/index/graph/graph_header.h"
 #include "core/index/graph/graph_segment.h"
-#include "core/index/packing/regions.h"
 
 namespace grape::index::graph {
 
@@ -85,42 +84,6 @@ Status append_codes(storage::BlobWriter& out, const BuiltGraph& graph,
     return {};
 }
 
-// Sketches are found by row, so they need rows with few gaps.
-uint32_t sketch_rows(const BuiltGraph& graph) {
-    if (graph.sketches == nullptr) return 0;
-    const uint32_t last = std::ranges::max(graph.entries, {}, &VectorEntry::row).row;
-    return last / 2 < graph.entries.size() ? last + 1 : 0;
-}
-
-Status append_sketches(storage::BlobWriter& out, const BuiltGraph& graph, uint32_t rows) {
-    if (rows == 0) return {};
-    GRAPE_TRY(out.align(kGraphAlignment));
-    GRAPE_TRY(out.append(graph.sketches->packer().parameters()));
-    const uint32_t linked = graph.blocks.shape.count;
-    std::vector<uint32_t> positions(rows, kNoNode);
-    for (uint32_t position = 0; position < linked + graph.originals.size(); ++position) {
-        positions[graph.entries[graph.order[position]].row] = position;
-    }
-    std::vector<uint8_t> record(graph.sketches->record_bytes());
-    std::vector<float> scratch;
-    std::vector<uint8_t> regions;
-    for (const uint32_t position : positions) {
-        const uint8_t* code = nullptr;
-        regions.push_back(packing::Regions::none);
-        if (position != kNoNode) {
-            const uint32_t original =
-                position < linked ? position : graph.originals[position - linked];
-            code = graph.blocks.code(graph.order[original]);
-            if (!graph.regions.empty()) regions.back() = graph.regions[graph.order[original]];
-        }
-        graph.sketches->make(code, position, record.data(), scratch);
-        GRAPE_TRY(out.append(record));
-    }
-    if (graph.regions.empty()) return {};
-    GRAPE_TRY(out.append(graph.region_centres.bytes()));
-    return out.append(regions);
-}
-
 }  // namespace
 
 void BuiltGraph::add_copies(std::span<const Copy> copies) {
@@ -161,10 +124,6 @@ Result<SectionLocation> write_graph_section(storage::BlobWriter& out, const Buil
     header.copies = static_cast<uint32_t>(graph.originals.size());
     header.zero_nodes = header.count - graph.blocks.shape.count - header.copies;
     header.has_floats = graph.shape.has_floats ? 1 : 0;
-    header.sketch_rows = sketch_rows(graph);
-    if (header.sketch_rows != 0) {
-        header.regions = static_cast<uint32_t>(graph.region_centres.size() / header.code_bytes);
-    }
     header.entry_points = static_cast<uint32_t>(graph.entry_points.size());
     header.step = scale.step;
     header.norm_max = scale.norm_max;
@@ -188,7 +147,6 @@ Result<SectionLocation> write_graph_section(storage::BlobWriter& out, const Buil
             .first(static_cast<size_t>((layout.codes - layout.blocks) / layout.block.stride()));
     GRAPE_TRY(append_blocks(out, graph, stored, new_of));
     GRAPE_TRY(append_codes(out, graph, stored));
-    GRAPE_TRY(append_sketches(out, graph, header.sketch_rows));
     location.length = out.written() - location.offset;
     return location;
 }

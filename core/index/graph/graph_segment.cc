@@ -14,7 +14,7 @@ using base::Status;
 namespace {
 
 constexpr uint64_t kPieceBytes = 64u << 10;
-constexpr uint32_t kVerifyNodes = 1024, kSketchesPerPiece = 256;
+constexpr uint32_t kVerifyNodes = 1024;
 
 }  // namespace
 
@@ -81,7 +81,6 @@ Result<std::shared_ptr<GraphSegment>> GraphSegment::open(std::shared_ptr<storage
     GRAPE_TRY(segment->read_projection(location.offset + layout.projection, header));
     GRAPE_TRY(segment->read_roots(location.offset + layout.roots, layout.root_count));
     GRAPE_TRY(segment->place_memory());
-    GRAPE_TRY(segment->read_sketches(location.offset + layout.sketches, header));
     return segment;
 }
 
@@ -177,42 +176,6 @@ Status GraphSegment::place_memory() {
     return {};
 }
 
-Status GraphSegment::read_sketches(uint64_t at, const GraphHeader& header) {
-    const uint32_t rows = header.sketch_rows;
-    if (rows == 0 || memory_ == nullptr) return {};
-    GRAPE_ASSIGN(const storage::BlobView mean, read(at, shape_.code_bytes()));
-    sketches_ = std::make_unique<packing::Sketches>(
-        std::vector<uint8_t>(mean.bytes().begin(), mean.bytes().end()));
-    const size_t bytes = size_t{rows} * sketches_->record_bytes();
-    sketches_at_ = at + shape_.code_bytes();
-    sketch_records_ = {mean.bytes().data() + shape_.code_bytes(), bytes};
-    checked_sketches_ = std::vector<std::atomic<bool>>((rows - 1) / kSketchesPerPiece + 1);
-    unchecked_sketches_ = checked_sketches_.size();
-    if (header.regions == 0) return {};
-    const size_t centre_bytes = shape_.code_bytes() * header.regions;
-    GRAPE_ASSIGN(const storage::BlobView regions, read(sketches_at_ + bytes, centre_bytes + rows));
-    regions_ = {shape_.code_bytes(), regions.bytes().first(centre_bytes),
-                regions.bytes().subspan(centre_bytes)};
-    return {};
-}
-
-Status GraphSegment::check_sketches(std::span<const uint32_t> rows) const {
-    if (unchecked_sketches_.load(std::memory_order_acquire) == 0) return {};
-    const uint64_t piece_bytes = uint64_t{kSketchesPerPiece} * sketches_->record_bytes();
-    for (const uint32_t row : rows) {
-        const uint32_t piece = row / kSketchesPerPiece;
-        if (piece >= checked_sketches_.size() ||
-            checked_sketches_[piece].load(std::memory_order_acquire))
-            continue;
-        const uint64_t at = piece * piece_bytes;
-        GRAPE_TRY(
-            read(sketches_at_ + at, std::min(piece_bytes, sketch_records_.size() - at)).status());
-        if (!checked_sketches_[piece].exchange(true, std::memory_order_acq_rel))
-            --unchecked_sketches_;
-    }
-    return {};
-}
-
 Status GraphSegment::read_roots(uint64_t at, uint32_t count) {
     if (count == 0) return {};
     const size_t size = block_shape_.stride() * count;
@@ -244,10 +207,6 @@ Status GraphSegment::check_all() const {
     if (checked_ == nullptr) return {};
     for (uint32_t piece = 0; piece <= piece_of(linked_nodes() - 1); ++piece) {
         if (!is_checked(piece)) GRAPE_TRY(check_piece(piece));
-    }
-    for (uint32_t piece = 0; piece < checked_sketches_.size(); ++piece) {
-        const uint32_t row = piece * kSketchesPerPiece;
-        GRAPE_TRY(check_sketches(std::span(&row, 1)));
     }
     return {};
 }
@@ -410,10 +369,8 @@ size_t GraphSegment::heap_bytes() const {
            (entry_points_.size() + originals_.size()) * sizeof(uint32_t) +
            scale_.parameters().centres.size() * sizeof(float) +
            (packer_ == nullptr ? 0 : packer_->heap_bytes()) +
-           (sketches_ == nullptr ? 0 : sketches_->packer().heap_bytes()) +
-           checked_sketches_.size() + (projection_ == nullptr ? 0 : projection_->heap_bytes()) +
-           roots_.size() + is_original_.size() / 8 +
-           (checked_ == nullptr ? 0 : piece_of(linked_nodes() - 1) + 1);
+           (projection_ == nullptr ? 0 : projection_->heap_bytes()) + roots_.size() +
+           is_original_.size() / 8 + (checked_ == nullptr ? 0 : piece_of(linked_nodes() - 1) + 1);
 }
 
 }  // namespace grape::index::graph

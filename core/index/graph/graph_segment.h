@@ -6,7 +6,7 @@
 //   rows | originals u32 x copies | pad to 64 | projection | roots | blocks (graph_blocks.h)
 //
 // If the codes in the blocks are packed (code_packer.h), the parameters of the packer follow the
-// entry points, and the codes themselves follow the blocks. Otherwise sketches may follow them.
+// entry points, and the codes themselves follow the blocks.
 //
 // The first nodes are linked: they have codes and links. Copies follow, whose vectors equal that of
 // a linked node, their original. A search finds them with it. The last nodes are zero nodes, which
@@ -24,7 +24,6 @@
 #include <vector>
 
 #include "core/index/graph/built_graph.h"
-#include "core/index/packing/regions.h"
 #include "core/index/vector_file.h"
 
 namespace grape::index::graph {
@@ -76,13 +75,6 @@ class GraphSegment {
     const SearchDefaults& defaults() const { return defaults_; }
     // Null if the codes of neighbours are not projected.
     const Projection* projection() const { return projection_.get(); }
-    // Null if there are none, or if memory() is.
-    const packing::Sketches* sketches() const { return sketches_.get(); }
-    // Empty without sketches().
-    const packing::Regions& regions() const { return regions_; }
-    // Call check_sketches() for the rows whose records are needed.
-    base::Bytes sketch_records() const { return sketch_records_; }
-    base::Status check_sketches(std::span<const uint32_t> rows) const;
     vector::codes::Packing packing() const {
         return packer_ == nullptr ? vector::codes::Packing::none : packer_->packing();
     }
@@ -144,7 +136,6 @@ class GraphSegment {
     base::Status read_originals(uint64_t offset, uint32_t copies);
     base::Status read_projection(uint64_t offset, const GraphHeader& header);
     base::Status place_memory();
-    base::Status read_sketches(uint64_t at, const GraphHeader& header);
     base::Status read_roots(uint64_t at, uint32_t count);
     base::Status malformed(const char* what) const;
     base::Status verify_piece(uint32_t first, uint32_t count) const;
@@ -162,12 +153,6 @@ class GraphSegment {
     AlignedBytes roots_;
     std::unique_ptr<const packing::CodePacker> packer_;
     std::unique_ptr<const Projection> projection_;
-    std::unique_ptr<const packing::Sketches> sketches_;
-    base::Bytes sketch_records_;
-    packing::Regions regions_;
-    uint64_t sketches_at_ = 0;
-    mutable std::vector<std::atomic<bool>> checked_sketches_;  // by piece
-    mutable std::atomic<size_t> unchecked_sketches_{0};
     NeighbourFormat neighbours_;
     SearchDefaults defaults_;
     uint64_t rows_at_ = 0, versions_at_ = 0, sorted_at_ = 0, blocks_at_ = 0, codes_at_ = 0;

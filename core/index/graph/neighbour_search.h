@@ -73,6 +73,10 @@ class NeighbourSearch {
         while (node != kNoNode && ++*visits <= visits_max && !query_.stop.is_requested()) {
             const uint32_t next = choose();
             if (!expand(node, next)) return false;
+            if constexpr (requires { may_answer_.prepare(node); }) {
+                if (limits_.distance() == UINT32_MAX && limits_.visits_expected() > visits_max / 3)
+                    *visits = visits_max + 1;
+            }
             node = next != kNoNode ? next : choose();
         }
         return true;

@@ -57,6 +57,10 @@ class SearchLimits {
 
     void add_result(uint32_t distance, uint32_t node);
     void add_excluded();  // a node that is deleted or fails the filter
+    // A low guess, from the share of the nodes that have passed the filter so far.
+    uint64_t visits_expected() const {
+        return (accepted_ + excluded_) * 2 * rule_.rank / (accepted_ + 3);
+    }
     void widen_frontier() { frontier_min_ = 2 * frontier_max(); }
 
   private:

@@ -7,7 +7,6 @@
 #include "core/index/graph/neighbour_search.h"
 #include "core/index/graph/query_sample.h"
 #include "core/index/graph/workers.h"
-#include "core/index/packing/regions.h"
 
 namespace grape::index::graph {
 namespace {
@@ -133,44 +132,6 @@ base::Status tune_graph(BuiltGraph& graph, std::span<const NeighbourFormat> form
                  sample_queries(graph.shape, graph.scale, graph.blocks, count, stop));
     GRAPE_ASSIGN(graph.neighbours, choose_format(graph, formats, queries, workers, stop));
     return {};
-}
-
-std::unique_ptr<const packing::Sketches> train_sketches(const BuiltGraph& graph) {
-    constexpr uint32_t kSample = 4096, kQueries = 16;
-    constexpr size_t kCodeBytesMin = 128;  // a smaller code is no larger than its sketch
-    const size_t bytes = graph.shape.code_bytes();
-    if (graph.packer != nullptr || bytes < kCodeBytesMin || graph.shape.has_floats ||
-        graph.shape.measure() != vector::codes::CodeMeasure::squares) {
-        return nullptr;
-    }
-    std::vector<const uint8_t*> queries = graph.sample_codes(kQueries);
-    AlignedBytes codes(queries.size() * bytes);
-    for (size_t i = 0; i < queries.size(); ++i) {
-        graph.scale.to_query(queries[i], codes.data() + i * bytes);
-        queries[i] = codes.data() + i * bytes;
-    }
-    return packing::Sketches::train(bytes, graph.sample_codes(kSample), queries);
-}
-
-base::Status add_regions(BuiltGraph& graph, Workers& workers, const std::function<bool()>& stop) {
-    using packing::Regions;
-    constexpr int kRegionRounds = 6;
-    const size_t bytes = graph.shape.code_bytes();
-    const std::vector<const uint8_t*> seeds = graph.sample_codes(Regions::count_max);
-    const std::vector<const uint8_t*> sample =
-        graph.sample_codes(Regions::count_max * Regions::sample_per_region);
-    AlignedBytes& centres = graph.region_centres;
-    centres.resize(seeds.size() * bytes);
-    for (size_t i = 0; i < seeds.size(); ++i)
-        std::copy_n(seeds[i], bytes, centres.data() + i * bytes);
-    for (int round = 0; round < kRegionRounds; ++round) {
-        Regions::improve(bytes, sample, {centres.data(), centres.size()});
-    }
-    const Regions regions(bytes, centres.bytes());
-    graph.regions.resize(graph.blocks.shape.count);
-    return workers.run(graph.regions.size(), stop, [&](size_t node, size_t) {
-        graph.regions[node] = regions.nearest(graph.blocks.code(static_cast<uint32_t>(node)));
-    });
 }
 
 }  // namespace grape::index::graph

@@ -17,10 +17,4 @@ namespace grape::index::graph {
 base::Status tune_graph(BuiltGraph& graph, std::span<const NeighbourFormat> formats,
                         Workers& workers, const std::function<bool()>& stop);
 
-// Returns null if sketches do not suit the graph.
-std::unique_ptr<const packing::Sketches> train_sketches(const BuiltGraph& graph);
-
-// Sets the regions of a graph with sketches.
-base::Status add_regions(BuiltGraph& graph, Workers& workers, const std::function<bool()>& stop);
-
 }  // namespace grape::index::graph

@@ -8,11 +8,6 @@
 #include "core/base/result.h"
 
 namespace grape::index::graph {
-namespace {
-
-constexpr size_t kItemsAtOnce = 16;
-
-}  // namespace
 
 // Works with fewer threads if some cannot be started. It must not throw once one is running.
 Workers::Workers(size_t count) {
@@ -56,13 +51,13 @@ void Workers::serve(size_t worker) {
 void Workers::take_items(size_t worker, const std::function<bool()>* stop) {
     try {
         while (!stopped_.load(std::memory_order_relaxed)) {
-            const size_t first = next_.fetch_add(kItemsAtOnce, std::memory_order_relaxed);
+            const size_t first = next_.fetch_add(at_once_, std::memory_order_relaxed);
             if (first >= items_) return;
             if (stop != nullptr && *stop && (*stop)()) {
                 stopped_.store(true, std::memory_order_relaxed);
                 return;
             }
-            const size_t end = std::min(items_, first + kItemsAtOnce);
+            const size_t end = std::min(items_, first + at_once_);
             for (size_t item = first; item < end; ++item) (*body_)(item, worker);
         }
     } catch (const std::bad_alloc&) {
@@ -71,8 +66,10 @@ void Workers::take_items(size_t worker, const std::function<bool()>* stop) {
     }
 }
 
-base::Status Workers::run(size_t items, const std::function<bool()>& stop, const Body& body) {
+base::Status Workers::run(size_t items, const std::function<bool()>& stop, const Body& body,
+                          size_t at_once) {
     body_ = &body;
+    at_once_ = at_once;
     items_ = items;
     next_.store(0, std::memory_order_relaxed);
     stopped_.store(false, std::memory_order_relaxed);
@@ -89,7 +86,7 @@ base::Status Workers::run(size_t items, const std::function<bool()>& stop, const
         while (busy_ != 0) done_.wait(mutex_);
     }
     if (out_of_memory_.load(std::memory_order_relaxed)) {
-        return base::Status::make_nomem("graph build: out of memory");
+        return base::Status::make_nomem("out of memory");
     }
     if (stopped_.load(std::memory_order_relaxed)) {
         return base::Status::make_cancelled("graph build: stopped");

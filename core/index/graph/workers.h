@@ -1,7 +1,7 @@
-// Workers: the threads of one graph build, which run the items of a loop in parallel. The calling
-// thread also works. Any thread may run any item, so a loop body may only write data that belongs
-// to its item or its worker.
-// Not thread-safe: only the owner may call run().
+// Workers: the threads of one build or batch of searches, which run the items of a loop in
+// parallel. The calling thread also works. Any thread may run any item, so a loop body may only
+// write data that belongs to its item or its worker. Not thread-safe: only the owner may call
+// run().
 #pragma once
 
 #include <atomic>
@@ -16,7 +16,7 @@ namespace grape::index::graph {
 
 class Workers {
   public:
-    // Called as body(item, worker); `worker` is less than count().
+    // Called as body(item, worker); `worker` is less than count(), and 0 for the owner.
     using Body = std::function<void(size_t item, size_t worker)>;
 
     // Uses fewer than `count` threads if the system cannot start more.
@@ -29,7 +29,9 @@ class Workers {
     // Runs `body` once for each item. The calling thread checks `stop` every few items. If `stop`
     // returns true, run() returns Code::cancelled, and some items have not run. Returns Code::nomem
     // if a body ran out of memory.
-    base::Status run(size_t items, const std::function<bool()>& stop, const Body& body);
+    // A thread takes `at_once` items at a time.
+    base::Status run(size_t items, const std::function<bool()>& stop, const Body& body,
+                     size_t at_once = 16);
 
   private:
     void serve(size_t worker);
@@ -42,7 +44,7 @@ class Workers {
     bool closing_ GRAPE_GUARDED_BY(mutex_) = false;
     // The state of the current run(), changed only while the other threads are idle.
     const Body* body_ = nullptr;
-    size_t items_ = 0;
+    size_t items_ = 0, at_once_ = 1;
     std::atomic<size_t> next_{0};
     std::atomic<bool> stopped_{false}, out_of_memory_{false};
     std::vector<std::unique_ptr<base::Thread>> threads_;

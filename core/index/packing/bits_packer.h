@@ -30,12 +30,12 @@ class BitsPacker : public CodePacker {
         return vector::codes::bits_distances(packing());
     }
     double reach(double code_distance, const uint8_t* query) const override;
+
+  private:
     // The standard deviation of the estimate of x * q, divided by |x| |q|.
     double error() const;
     // Computes x.
     void rotate(const uint8_t* code, std::vector<float>& out) const;
-
-  private:
     // Some dimensions whose fields have the same size.
     struct Part {
         uint32_t bits = 0;

@@ -8,6 +8,7 @@
 #include <limits>
 
 #include "core/base/bytes.h"
+#include "core/vector/k_means.h"
 
 namespace grape::index::packing {
 namespace {
@@ -46,27 +47,9 @@ uint8_t nearest(const Distances& distances) {
                                 distances.begin());
 }
 
-// Moves each centroid to the average of the codes that are nearest to it. A centroid without any
-// stays where it is. Returns false if nothing changed.
-bool improve(std::span<const uint8_t* const> sample, size_t first, size_t dims, uint8_t* group) {
-    std::vector<uint32_t> sums(dims * kCentroids);
-    std::array<uint32_t, kCentroids> counts{};
-    Distances distances;
-    for (const uint8_t* code : sample) {
-        measure(code + first, group, dims, distances);
-        const size_t c = nearest(distances);
-        ++counts[c];
-        for (size_t d = 0; d < dims; ++d) sums[d * kCentroids + c] += code[first + d];
-    }
-    bool changed = false;
-    for (size_t i = 0; i < sums.size(); ++i) {
-        const uint32_t count = counts[i % kCentroids];
-        if (count == 0) continue;
-        const auto average = static_cast<uint8_t>((sums[i] + count / 2) / count);
-        changed = changed || average != group[i];
-        group[i] = average;
-    }
-    return changed;
+void store_by_dimension(std::span<const uint8_t> centroids, size_t dims, uint8_t* group) {
+    for (size_t at = 0; at < centroids.size(); ++at)
+        group[at % dims * kCentroids + at / dims] = centroids[at];
 }
 
 // Table entries have 16 bits, so the distances of groups with many dimensions are divided.
@@ -107,17 +90,24 @@ size_t ProductPacker::dims_per_byte(Packing packing) {
     return size_t{2} << (static_cast<size_t>(packing) - static_cast<size_t>(Packing::product8));
 }
 
-// The first centroids are codes of the sample, evenly spaced.
 void ProductPacker::train(Packing packing, std::span<const uint8_t* const> sample, uint32_t part,
                           std::span<uint8_t> parameters) {
     const size_t dims = dims_per_byte(packing), first = part * dims;
     uint8_t* const group = parameters.data() + first * kCentroids;
-    for (size_t c = 0; c < kCentroids; ++c) {
-        const uint8_t* const code = sample[c * sample.size() / kCentroids];
-        for (size_t d = 0; d < dims; ++d) group[d * kCentroids + c] = code[first + d];
-    }
-    for (int round = 0; round < kRounds && improve(sample, first, dims, group); ++round) {
-    }
+    std::vector<uint8_t> points;
+    for (const uint8_t* const code : sample)
+        points.insert(points.end(), code + first, code + first + dims);
+    const auto assign = [&](std::span<const uint8_t> centroids, std::span<uint32_t> out) {
+        store_by_dimension(centroids, dims, group);
+        Distances distances;
+        for (size_t i = 0; i < out.size(); ++i) {
+            measure(&points[i * dims], group, dims, distances);
+            out[i] = nearest(distances);
+        }
+        return base::Status();
+    };
+    store_by_dimension(vector::k_means<uint8_t>(points, dims, kCentroids, kRounds, assign)->centres,
+                       dims, group);
 }
 
 void ProductPacker::pack(const uint8_t* code, uint8_t* packed, std::vector<float>&) const {

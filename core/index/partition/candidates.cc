@@ -35,12 +35,13 @@ Candidates::Candidates(const Space& space, const FlatQuery& query, Items items, 
     scanner_.start();
 }
 
-base::Result<double> Candidates::add(const CodeList& list, uint32_t number) {
+base::Result<double> Candidates::add(const CodeList& list, uint32_t number,
+                                     ListScanner::Frame* frame) {
     constexpr size_t kPendingMax = 4096;
     GRAPE_TRY(query_.stop.check());
     const auto before = std::ssize(pending_);
-    const double centre = scanner_.scan(list, number, bound(), deviations_, pending_);
-    if (items_ == Items::rows && query_.test != nullptr) {
+    const double centre = scanner_.scan(list, number, bound(), deviations_, pending_, frame);
+    if (items_ == Items::untested_rows && query_.test != nullptr) {
         const auto fails = [this](const Estimate& each) {
             return !query_.test->may_match(each.item);
         };

@@ -24,8 +24,8 @@ base::Result<std::vector<float>> values_of(const Space& space, const FindPlace& 
 
 class Candidates {
   public:
-    // What the items of the entries are. Rows can be filtered before `find`.
-    enum class Items : uint8_t { rows, positions };
+    // Whether the items of the entries are rows that the query's test may reject before `find`.
+    enum class Items : uint8_t { untested_rows, others };
 
     // `space` and what `query` refers to must outlive this object. See ListScanner::scan() for
     // `deviations`.
@@ -36,7 +36,8 @@ class Candidates {
     // The highest value that a result can have.
     double bound() const { return scanner_.value_of(query_.top->bound()); }
     // Returns the value of the list's centre.
-    base::Result<double> add(const CodeList& list, uint32_t number);
+    base::Result<double> add(const CodeList& list, uint32_t number,
+                             ListScanner::Frame* frame = nullptr);
     // Scores the candidates that are likely to be results.
     base::Status improve() { return score_until(&Estimate::likely); }
     // Scores all candidates that may be results.

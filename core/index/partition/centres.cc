@@ -6,13 +6,15 @@
 #include <numeric>
 #include <tuple>
 
+#include "core/vector/k_means.h"
+
 namespace grape::index::partition {
 namespace {
 
 using base::Result;
 using base::Status;
 
-constexpr uint32_t kRounds = 6;
+constexpr int kRounds = 6;
 constexpr uint32_t kGroupsPerSample = 4;  // a group trains on at most 4 times the average sample
 
 uint32_t group_count(uint32_t centres) {
@@ -32,13 +34,12 @@ class Trainer {
     // Reads up to `count_max` of these points, evenly spaced.
     Status load(std::span<const uint32_t> indexes, uint64_t count_max);
     // Finds the nearest centre of each loaded point.
-    Status assign(const std::vector<float>& centres);
-    const std::vector<uint32_t>& nearest() const { return nearest_; }
+    Status assign(std::span<const float> centres, std::span<uint32_t> nearest);
+    // Leaves out the centres without points.
     Result<std::vector<float>> cluster(size_t count);
 
   private:
     const float* point(size_t index) const { return points_.data() + index * dim_; }
-    std::vector<float> means(size_t count) const;
 
     const Space& space_;
     const size_t dim_;
@@ -46,13 +47,11 @@ class Trainer {
     graph::Workers& workers_;
     const std::function<bool()>& stop_;
     std::vector<float> points_;
-    std::vector<uint32_t> nearest_;
 };
 
 Status Trainer::load(std::span<const uint32_t> indexes, uint64_t count_max) {
     const auto count = static_cast<size_t>(std::min<uint64_t>(indexes.size(), count_max));
     points_.resize(count * dim_);
-    nearest_.resize(count);
     Point one;
     for (size_t i = 0; i < count; ++i) {
         GRAPE_TRY(read_(indexes[static_cast<size_t>(uint64_t{i} * indexes.size() / count)], one));
@@ -61,44 +60,27 @@ Status Trainer::load(std::span<const uint32_t> indexes, uint64_t count_max) {
     return {};
 }
 
-Status Trainer::assign(const std::vector<float>& centres) {
+Status Trainer::assign(std::span<const float> centres, std::span<uint32_t> nearest) {
     std::vector<std::vector<float>> distances(workers_.count(),
                                               std::vector<float>(centres.size() / dim_));
-    return workers_.run(nearest_.size(), stop_, [&](size_t i, size_t worker) {
+    return workers_.run(nearest.size(), stop_, [&](size_t i, size_t worker) {
         std::vector<float>& all = distances[worker];
         space_.distances(point(i), centres.data(), all.size(), all.data());
-        nearest_[i] = static_cast<uint32_t>(std::ranges::min_element(all) - all.begin());
+        nearest[i] = static_cast<uint32_t>(std::ranges::min_element(all) - all.begin());
     });
 }
 
-// Leaves out the centres without points.
-std::vector<float> Trainer::means(size_t count) const {
-    std::vector<double> sums(count * dim_);
-    std::vector<uint32_t> sizes(count);
-    for (size_t i = 0; i < nearest_.size(); ++i) {
-        double* const sum = sums.data() + nearest_[i] * dim_;
-        std::transform(sum, sum + dim_, point(i), sum, std::plus());
-        ++sizes[nearest_[i]];
-    }
+Result<std::vector<float>> Trainer::cluster(size_t count) {
+    count = std::clamp<size_t>(count, 1, points_.size() / dim_);
+    GRAPE_ASSIGN(const vector::Clusters<float> found,
+                 vector::k_means<float>(points_, dim_, count, kRounds,
+                                        std::bind_front(&Trainer::assign, this)));
     std::vector<float> out;
-    for (size_t at = 0; at < sums.size(); ++at) {
-        if (sizes[at / dim_] != 0) out.push_back(static_cast<float>(sums[at] / sizes[at / dim_]));
+    for (size_t i = 0; i < count; ++i) {
+        if (found.sizes[i] != 0)
+            out.insert(out.end(), &found.centres[i * dim_], &found.centres[i * dim_] + dim_);
     }
     return out;
-}
-
-Result<std::vector<float>> Trainer::cluster(size_t count) {
-    count = std::clamp<size_t>(count, 1, nearest_.size());
-    std::vector<float> centres;
-    for (size_t i = 0; i < count; ++i) {
-        const float* const first = point(i * nearest_.size() / count);
-        centres.insert(centres.end(), first, first + dim_);
-    }
-    for (uint32_t round = 0; round < kRounds; ++round) {
-        GRAPE_TRY(assign(centres));
-        centres = means(centres.size() / dim_);
-    }
-    return centres;
 }
 
 void add_group(const Space& space, const float* centre, const std::vector<float>& members,
@@ -127,6 +109,18 @@ uint64_t centres_bytes(const Space& space, uint32_t wanted) {
            centres * kSamplePerCentre * 24;
 }
 
+// Smaller partitions make a search scan less, but each needs a centre, tables and a read.
+Result<uint32_t> centres_for(const Space& space, uint64_t count, uint64_t bytes_max) {
+    constexpr uint32_t kFewest = 16;
+    const auto vectors = static_cast<double>(count);
+    auto wanted =
+        static_cast<uint32_t>(std::max(1.0, std::min(vectors / 192, 4 * std::sqrt(vectors))));
+    while (wanted > kFewest && centres_bytes(space, wanted) > bytes_max) wanted -= wanted / 4;
+    if (centres_bytes(space, wanted) <= bytes_max) return wanted;
+    return Status::make_nomem("memory_bytes_max: too small to build partitions of ", count,
+                              " vectors");
+}
+
 Result<std::vector<float>> mean_of(const Space& space, const VectorSegment& data,
                                    std::span<const uint32_t> positions, size_t sample_max) {
     std::vector<float> mean(space.dim());
@@ -145,21 +139,23 @@ Result<std::vector<float>> mean_of(const Space& space, const VectorSegment& data
 
 Result<Centres> find_centres(const Space& space, uint32_t wanted, uint32_t sample_size,
                              const ReadPoint& read, graph::Workers& workers,
-                             const std::function<bool()>& stop) {
+                             const std::function<bool()>& stop, uint32_t groups_max) {
     const size_t dim = space.dim();
     const auto at_once = static_cast<size_t>(points_max(wanted));
     std::vector<uint32_t> all(sample_size);
     std::iota(all.begin(), all.end(), 0u);
     Trainer trainer(space, read, workers, stop);
     GRAPE_TRY(trainer.load(all, at_once));
-    GRAPE_ASSIGN(const std::vector<float> groups, trainer.cluster(group_count(wanted)));
+    GRAPE_ASSIGN(const std::vector<float> groups,
+                 trainer.cluster(std::min(group_count(wanted), groups_max)));
 
     std::vector<std::vector<uint32_t>> members(groups.size() / dim);
     for (std::span<const uint32_t> rest(all); !rest.empty();) {
         const auto part = rest.first(std::min(rest.size(), at_once));
         GRAPE_TRY(trainer.load(part, at_once));
-        GRAPE_TRY(trainer.assign(groups));
-        for (size_t i = 0; i < part.size(); ++i) members[trainer.nearest()[i]].push_back(part[i]);
+        std::vector<uint32_t> nearest(part.size());
+        GRAPE_TRY(trainer.assign(groups, nearest));
+        for (size_t i = 0; i < part.size(); ++i) members[nearest[i]].push_back(part[i]);
         rest = rest.subspan(part.size());
     }
     Centres out;
@@ -174,20 +170,24 @@ Result<Centres> find_centres(const Space& space, uint32_t wanted, uint32_t sampl
     return out;
 }
 
-Assigner::Assigner(const Space& space, const Centres& centres)
+Assigner::Assigner(const Space& space, const Centres& centres, Origin origin)
     : space_(space), centres_(centres), scanner_(space, false), encoder_(space, space.bits()) {
     for (const std::vector<uint8_t>& group : centres.groups) {
         const std::optional<CodeList> list = CodeList::parse({space.dim(), kCentreBits}, group);
         GRAPE_DCHECK(list.has_value());
         groups_.push_back(*list);
+        for (uint32_t i = 0; i < list->count(); ++i) {
+            origins_.push_back(origin == Origin::group
+                                   ? reinterpret_cast<const float*>(list->centre())
+                                   : &centres.values[origins_.size() * space.dim()]);
+        }
     }
 }
 
 uint32_t Assigner::encode(const uint8_t* stored, uint32_t row, uint8_t* entry) {
     space_.point_of_stored(stored, scanner_.point());
     const uint32_t partition = nearest();
-    encoder_.encode(scanner_.point(), &centres_.values[size_t{partition} * space_.dim()], row,
-                    entry);
+    encoder_.encode(scanner_.point(), origins_[partition], row, entry);
     return partition;
 }
 

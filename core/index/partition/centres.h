@@ -24,7 +24,10 @@ inline constexpr uint32_t kSamplePerCentre = 32;
 // Makes about `wanted` centres, but at least one. Returns Code::cancelled if `stop` returns true.
 base::Result<Centres> find_centres(const Space& space, uint32_t wanted, uint32_t sample_size,
                                    const ReadPoint& read, graph::Workers& workers,
-                                   const std::function<bool()>& stop);
+                                   const std::function<bool()>& stop,
+                                   uint32_t groups_max = UINT32_MAX);
+// How many centres to want for `count` vectors. Returns Code::nomem if even a few need more bytes.
+base::Result<uint32_t> centres_for(const Space& space, uint64_t count, uint64_t bytes_max);
 // The most memory that find_centres() needs.
 uint64_t centres_bytes(const Space& space, uint32_t wanted);
 // The mean of up to `sample_max` of the vectors at these positions.
@@ -34,8 +37,11 @@ base::Result<std::vector<float>> mean_of(const Space& space, const VectorSegment
 // Chooses partitions for vectors: nearly always the one with the nearest centre.
 class Assigner {
   public:
-    // Both arguments must outlive this object.
-    Assigner(const Space& space, const Centres& centres);
+    // The centre to which codes refer.
+    enum class Origin : uint8_t { partition, group };
+
+    // `space` and `centres` must outlive this object.
+    Assigner(const Space& space, const Centres& centres, Origin origin = Origin::partition);
     // Writes the entry of a stored vector, and returns its partition.
     uint32_t encode(const uint8_t* stored, uint32_t row, uint8_t* entry);
 
@@ -45,6 +51,7 @@ class Assigner {
     const Space& space_;
     const Centres& centres_;
     std::vector<CodeList> groups_;
+    std::vector<const float*> origins_;  // by partition
     ListScanner scanner_;
     EntryEncoder encoder_;
     std::vector<std::pair<float, uint32_t>> order_;

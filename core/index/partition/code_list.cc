@@ -28,6 +28,11 @@ EntryHeader header_of(const uint8_t* entry) {
     return header;
 }
 
+void put_numbers(const EntryHeader& entry, float unit, uint8_t* out) {
+    base::store_le(out, normal_half(entry.squares / unit / unit));
+    base::store_le(out + 2, normal_half(-2 * entry.factor / unit));
+}
+
 }  // namespace
 
 Space::Space(const FlatShape& shape)
@@ -117,8 +122,7 @@ void EntryEncoder::encode(const Point& point, const float* centre, uint32_t item
     std::memcpy(entry, &header, sizeof(header));
 }
 
-std::vector<uint8_t> make_list(const ListLayout& layout, const float* centre,
-                               std::span<const uint8_t* const> entries) {
+CodeList::Header describe(std::span<const uint8_t* const> entries) {
     CodeList::Header header{.count = static_cast<uint32_t>(entries.size())};
     double sum = 0;
     float most = 0;
@@ -131,7 +135,22 @@ std::vector<uint8_t> make_list(const ListLayout& layout, const float* centre,
     header.radius = std::sqrt(most);
     header.usual_radius = static_cast<float>(std::sqrt(sum / std::max(header.count, 1u)));
     if (most > 0) header.unit = std::ldexp(1.0F, std::max(std::ilogb(header.radius) - 6, -60));
+    return header;
+}
 
+uint32_t pack_entry(const ListLayout& layout, const CodeList::Header& header, const uint8_t* entry,
+                    uint8_t* out) {
+    const EntryHeader own = header_of(entry);
+    uint8_t* const numbers = out + layout.packed_bytes() - 8;
+    std::fill(std::copy_n(entry + sizeof(own), layout.code_bytes(), out), numbers, uint8_t{0});
+    put_numbers(own, header.unit, numbers);
+    base::store_le(numbers + 4, own.item);
+    return own.item;
+}
+
+std::vector<uint8_t> make_list(const ListLayout& layout, const float* centre,
+                               std::span<const uint8_t* const> entries) {
+    const CodeList::Header header = describe(entries);
     std::vector<uint8_t> out(static_cast<size_t>(layout.list_bytes(entries.size())));
     std::memcpy(out.data(), &header, sizeof(header));
     std::memcpy(out.data() + ListLayout::header_bytes, centre, layout.dim * sizeof(float));
@@ -145,8 +164,7 @@ std::vector<uint8_t> make_list(const ListLayout& layout, const float* centre,
         for (size_t at = 0; at < code_bytes; ++at) column[at * kBlockEntries] = code[at];
         const EntryHeader own = header_of(entries[i]);
         uint8_t* const numbers = block + code_bytes * kBlockEntries + 4 * place;
-        base::store_le(numbers, normal_half(own.squares / header.unit / header.unit));
-        base::store_le(numbers + 2, normal_half(-2 * own.factor / header.unit));
+        put_numbers(own, header.unit, numbers);
         base::store_le(numbers + size_t{4} * kBlockEntries, own.item);
     }
     return out;
@@ -158,13 +176,40 @@ std::optional<CodeList> CodeList::parse(const ListLayout& layout, base::Bytes by
     out.layout_ = layout;
     out.data_ = bytes.data();
     std::memcpy(&out.header_, bytes.data(), sizeof(Header));
-    const Header& header = out.header_;
-    const auto is_length = [](float value) { return value >= 0 && std::isfinite(value); };
-    if (bytes.size() != layout.list_bytes(header.count) || !is_length(header.unit) ||
-        !is_length(header.radius) || !is_length(header.usual_radius) || !(header.spread >= 0)) {
+    out.centre_ = out.data_ + ListLayout::header_bytes;
+    if (bytes.size() != layout.list_bytes(out.count()) || !out.header_.is_sound())
         return std::nullopt;
-    }
     return out;
+}
+
+bool CodeList::Header::is_sound() const {
+    const auto is_length = [](float value) { return value >= 0 && std::isfinite(value); };
+    return is_length(unit) && is_length(radius) && is_length(usual_radius) && spread >= 0;
+}
+
+CodeList CodeList::gather(const ListLayout& layout, Header header, const uint8_t* centre,
+                          std::span<const uint8_t* const> packed) {
+    GRAPE_DCHECK(!packed.empty());
+    CodeList out;
+    out.layout_ = layout;
+    out.header_ = header;
+    out.header_.count = static_cast<uint32_t>(packed.size());
+    out.centre_ = centre;
+    out.packed_ = packed.data();
+    return out;
+}
+
+// The last entry fills the places that remain.
+void CodeList::make_block(uint32_t first, graph::AlignedBytes& out) const {
+    const uint8_t* codes[kBlockEntries];
+    for (uint32_t i = 0; i < kBlockEntries; ++i)
+        codes[i] = packed_[std::min(first + i, count() - 1)];
+    const size_t code_bytes = layout_.code_bytes(), numbers_at = layout_.packed_bytes() - 8;
+    out.resize(layout_.packed_bytes() * kBlockEntries);
+    vector::codes::search_kernels().gather(codes, (code_bytes + 15) / 16 * 16, out.data());
+    uint8_t* const numbers = out.data() + code_bytes * kBlockEntries;
+    for (size_t i = 0; i < kBlockEntries; ++i)
+        std::memcpy(numbers + 4 * i, codes[i] + numbers_at, 4);
 }
 
 float CodeList::factor(uint32_t index) const {

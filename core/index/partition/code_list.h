@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/index/flat_search.h"
+#include "core/index/graph/graph_blocks.h"
 #include "core/vector/codes/neighbours.h"
 #include "core/vector/codes/rotation.h"
 
@@ -41,7 +42,8 @@ class Space {
     size_t row_bytes() const { return vector::row_bytes(shape_.datatype, dim()); }
     bool is_dot() const { return shape_.distance == vector::Distance::dot; }
     // For each dimension of a vector.
-    uint32_t bits() const { return dim() >= 256 ? 1 : 2; }
+    static uint32_t bits_for(uint32_t dim) { return dim >= 256 ? 1 : 2; }
+    uint32_t bits() const { return bits_for(dim()); }
 
     void point_of_stored(const uint8_t* stored, Point& out) const;
     // `query` must come from vector::encode_query().
@@ -65,6 +67,8 @@ struct ListLayout {
 
     size_t code_bytes() const { return size_t{vector::codes::neighbour_groups(dim)} * bits; }
     size_t entry_bytes() const;  // outside of a list
+    // Of a *packed* entry: its code, and at the end the numbers and the item that a block has.
+    size_t packed_bytes() const { return (code_bytes() + 8 + 15) / 16 * 16; }
     size_t blocks_at() const { return header_bytes + (size_t{dim} + 15) / 16 * 64; }
     size_t block_bytes() const { return (code_bytes() + 8) * kBlockEntries; }
     uint64_t list_bytes(uint64_t count) const {
@@ -100,7 +104,7 @@ class EntryEncoder {
 std::vector<uint8_t> make_list(const ListLayout& layout, const float* centre,
                                std::span<const uint8_t* const> entries);
 
-// A view of a list.
+// A view of a list, or of packed entries that have the same centre.
 class CodeList {
   public:
     struct Header {
@@ -109,33 +113,48 @@ class CodeList {
         float spread = 0;        // the greatest one of the entries
         float radius = 0;        // the greatest length of r
         float usual_radius = 0;  // root of the mean of r * r
+        bool is_sound() const;
     };
     // Returns nothing if the header does not fit the size.
     static std::optional<CodeList> parse(const ListLayout& layout, base::Bytes bytes);
+    // `header` must describe at least these entries, which must outlive the result.
+    static CodeList gather(const ListLayout& layout, Header header, const uint8_t* centre,
+                           std::span<const uint8_t* const> packed);
 
     const ListLayout& layout() const { return layout_; }
     const Header& header() const { return header_; }
     uint32_t count() const { return header_.count; }
-    const uint8_t* centre() const { return data_ + ListLayout::header_bytes; }  // floats
+    const uint8_t* centre() const { return centre_; }  // floats
+    bool has_blocks() const { return packed_ == nullptr; }
+    // Without blocks: makes the codes and numbers of the one that begins with this entry.
+    void make_block(uint32_t first, graph::AlignedBytes& out) const;
     // The block of an entry.
     const uint8_t* block(uint32_t index) const {
         return data_ + layout_.blocks_at() + index / kBlockEntries * layout_.block_bytes();
     }
     uint32_t item(uint32_t index) const {
-        return base::load_le<uint32_t>(numbers(index) + size_t{4} * kBlockEntries);
+        return base::load_le<uint32_t>(numbers(index) + (has_blocks() ? 4 * kBlockEntries : 4));
     }
     float factor(uint32_t index) const;
     void copy_entry(uint32_t index, uint8_t* entry) const;
 
   private:
     const uint8_t* numbers(uint32_t index) const {
+        if (!has_blocks()) return packed_[index] + layout_.packed_bytes() - 8;
         return block(index) + layout_.code_bytes() * kBlockEntries +
                index % kBlockEntries * size_t{4};
     }
 
     ListLayout layout_;
     Header header_;
-    const uint8_t* data_ = nullptr;
+    const uint8_t *data_ = nullptr, *centre_ = nullptr;
+    const uint8_t* const* packed_ = nullptr;
 };
+
+CodeList::Header describe(std::span<const uint8_t* const> entries);
+// Writes ListLayout::packed_bytes() for one of the entries that `header` describes. Returns its
+// item.
+uint32_t pack_entry(const ListLayout& layout, const CodeList::Header& header, const uint8_t* entry,
+                    uint8_t* out);
 
 }  // namespace grape::index::partition

@@ -5,7 +5,6 @@
 #include <cmath>
 #include <cstring>
 #include <limits>
-#include <utility>
 
 #include "core/index/graph/neighbour_codes.h"
 
@@ -32,14 +31,11 @@ double product_margin(const CodeList& list, double length, double step, double d
 }  // namespace
 
 ListScanner::ListScanner(const Space& space, bool by_product)
-    : space_(space),
-      by_product_(by_product),
-      rest_(space.dim()),
-      tables_(graph::neighbour_query_bytes(space.dim())) {}
+    : space_(space), by_product_(by_product), rest_(space.dim()) {}
 
 void ListScanner::start() {
     length_ = std::sqrt(double{space_.product(point_.values.data(), point_.values.data())});
-    if (by_product_) make_tables(point_.values.data());
+    if (by_product_) make_tables(point_.values.data(), own_);
 }
 
 // Allows for the rounding of exact scores and of the rotation. The length of an f16 vector differs
@@ -56,17 +52,21 @@ double ListScanner::value_of(float key) const {
     return distance * distance + 1e-36;
 }
 
-void ListScanner::make_tables(const float* from) {
+void ListScanner::make_tables(const float* from, Frame& frame) {
     float per_step = 0;
-    sum_ = kernels_.scale_to_tables(from, space_.dim(), &per_step,
-                                    tables_.data() + vector::codes::kCodeLineBytes);
-    step_ = 1 / double{per_step};
+    frame.tables.resize(graph::neighbour_query_bytes(space_.dim()));
+    frame.sum = kernels_.scale_to_tables(from, space_.dim(), &per_step,
+                                         frame.tables.data() + vector::codes::kCodeLineBytes);
+    frame.step = 1 / double{per_step};
 }
 
 // With v = point - centre, or v = point for products, the value of an entry is that of the centre,
 // plus r * r for distances, minus 2 (v * r). And v * r is about factor * (v * l).
 template <typename Add>
-double ListScanner::estimate(const CodeList& list, double bound, double deviations, Add add) {
+double ListScanner::estimate(const CodeList& list, double bound, double deviations, Frame* given,
+                             Add add) {
+    Frame& frame = given == nullptr || by_product_ ? own_ : *given;
+    const bool has_tables = by_product_ || (given != nullptr && given->step != 0);
     const CodeList::Header& header = list.header();
     const float* from = point_.values.data();
     double length = length_, centre = 0, slack = 0;
@@ -74,13 +74,12 @@ double ListScanner::estimate(const CodeList& list, double bound, double deviatio
         centre = -2.0 * space_.product(from, list.centre());
         slack = 8e-6 * length * std::sqrt(space_.product(list.centre(), list.centre())) + 1e-36;
     } else {
-        if (!std::exchange(keeps_centre_, false)) {
+        if (!has_tables) {
             kernels_.subtract(from, list.centre(), rest_.size(), rest_.data());
-            rest_squares_ = space_.product(rest_.data(), rest_.data());
-            has_tables_ = false;
+            frame.squares = space_.product(rest_.data(), rest_.data());
         }
         from = rest_.data();
-        centre = rest_squares_;
+        centre = frame.squares;
         length = std::sqrt(centre);
         slack = 2e-6 * centre;
     }
@@ -95,20 +94,20 @@ double ListScanner::estimate(const CodeList& list, double bound, double deviatio
     const double limit = kKernelZero + (bound - centre + slack) * scale + 1;
     if (limit < 1) return centre;
 
-    if (!by_product_ && !std::exchange(has_tables_, true)) make_tables(from);
-    const double step = step_;
+    if (!has_tables) make_tables(from, frame);
+    const double step = frame.step;
     const double margin = product_margin(list, length, step, deviations);
     const uint32_t groups = vector::codes::neighbour_groups(space_.dim());
     const double levels = (1 << list.layout().bits) - 1;
     const double shift =
-        step * levels * (sum_ / 2.0 + 2.0 * vector::codes::kNeighbourOffset * groups);
+        step * levels * (frame.sum / 2.0 + 2.0 * vector::codes::kNeighbourOffset * groups);
     // Without a radius, all factors are 0.
     const double per_product = radius == 0 ? 0 : unit * scale;
     const vector::codes::NeighbourQuery facts{
         static_cast<float>(by_product_ ? 0 : unit * per_product * (1 - 0x1p-10)),
         static_cast<float>(step * per_product), static_cast<float>((shift - margin) * per_product),
         groups};
-    std::memcpy(tables_.data(), &facts, sizeof(facts));
+    std::memcpy(frame.tables.data(), &facts, sizeof(facts));
 
     const auto kernel = vector::codes::neighbour_distances(list.layout().bits);
     const auto below = static_cast<uint32_t>(std::min<double>(limit, INT32_MAX));
@@ -117,13 +116,18 @@ double ListScanner::estimate(const CodeList& list, double bound, double deviatio
     uint32_t values[kBlockEntries];
     for (uint32_t first = 0; first < list.count(); first += kBlockEntries) {
         const uint32_t left = list.count() - first;
-        // The kernel prefetches only the codes of a block, not its numbers.
-        const uint32_t later = std::min(first + 2 * kBlockEntries, list.count() - 1);
-        const uint8_t* const numbers = list.block(later) + code_bytes;
-        __builtin_prefetch(numbers);
-        __builtin_prefetch(numbers + vector::codes::kCodeLineBytes);
-        uint32_t near = kernel(tables_.data(), list.block(first), list.block(later), kKernelZero,
-                               below, values);
+        const uint8_t *block = nullptr, *ahead = nullptr;
+        if (list.has_blocks()) {
+            block = list.block(first);
+            ahead = list.block(std::min(first + 2 * kBlockEntries, list.count() - 1));
+            // The kernel prefetches only the codes of a block, not its numbers.
+            __builtin_prefetch(ahead + code_bytes);
+            __builtin_prefetch(ahead + code_bytes + vector::codes::kCodeLineBytes);
+        } else {
+            list.make_block(first, block_);
+            block = ahead = block_.data();
+        }
+        uint32_t near = kernel(frame.tables.data(), block, ahead, kKernelZero, below, values);
         if (left < kBlockEntries) near &= (1u << left) - 1;
         for (; near != 0; near &= near - 1) {
             const auto i = static_cast<uint32_t>(std::countr_zero(near));
@@ -134,17 +138,18 @@ double ListScanner::estimate(const CodeList& list, double bound, double deviatio
 }
 
 double ListScanner::scan(const CodeList& list, uint32_t number, double bound, double deviations,
-                         std::vector<Estimate>& out) {
+                         std::vector<Estimate>& out, Frame* frame) {
     const auto add = [&](uint32_t i, double least, double slack, double margin) {
         const double likely = least + slack + 2 * margin * list.factor(i);
         out.push_back({static_cast<float>(least),
                        static_cast<float>(likely > least ? likely : least), list.item(i), number});
     };
-    return estimate(list, bound, deviations, add);
+    return estimate(list, bound, deviations, frame, add);
 }
 
-void ListScanner::scan_all(const CodeList& list, double deviations, std::vector<float>& least) {
-    estimate(list, -kNoValue, deviations, [&least](uint32_t, double value, double, double) {
+void ListScanner::scan_all(const CodeList& list, double deviations, std::vector<float>& least,
+                           Frame* frame) {
+    estimate(list, -kNoValue, deviations, frame, [&least](uint32_t, double value, double, double) {
         least.push_back(static_cast<float>(value));
     });
 }

@@ -19,6 +19,15 @@ struct Estimate {
 
 class ListScanner {
   public:
+    // What a scan has computed for the centre of its list. Scans of other lists with the same
+    // centre save that time if they get the same frame.
+    struct Frame {
+        graph::AlignedBytes tables;
+        double step = 0;     // to which the values in the tables were rounded; 0: there are none
+        int32_t sum = 0;     // of these values
+        double squares = 0;  // of the point minus the centre
+    };
+
     // `space` must outlive this object.
     ListScanner(const Space& space, bool by_product);
 
@@ -31,28 +40,24 @@ class ListScanner {
     // Appends the entries whose least value is at most `bound`. That value lies `deviations`
     // standard deviations below the likely one. Returns the value of the centre.
     double scan(const CodeList& list, uint32_t number, double bound, double deviations,
-                std::vector<Estimate>& out);
-    // Says that the next list has the centre of the last one, which saves time.
-    void keep_centre() { keeps_centre_ = true; }
+                std::vector<Estimate>& out, Frame* frame = nullptr);
     // Appends the least value of each entry, which is faster.
-    void scan_all(const CodeList& list, double deviations, std::vector<float>& least);
+    void scan_all(const CodeList& list, double deviations, std::vector<float>& least,
+                  Frame* frame = nullptr);
 
   private:
-    void make_tables(const float* from);
+    void make_tables(const float* from, Frame& frame);
     template <typename Add>
-    double estimate(const CodeList& list, double bound, double deviations, Add add);
+    double estimate(const CodeList& list, double bound, double deviations, Frame* given, Add add);
 
     const Space& space_;
     const vector::codes::SearchKernels& kernels_ = vector::codes::search_kernels();
     const bool by_product_;
     Point point_;
     double length_ = 0;
-    double step_ = 0;  // to which the values in the tables were rounded
-    int32_t sum_ = 0;  // of these values
-    bool keeps_centre_ = false, has_tables_ = false;
-    double rest_squares_ = 0;
     std::vector<float> rest_;  // the point minus the last centre
-    graph::AlignedBytes tables_;
+    Frame own_;
+    graph::AlignedBytes block_;
 };
 
 }  // namespace grape::index::partition

@@ -16,12 +16,6 @@ using base::Status;
 constexpr VersionRange kAllVersions{0, UINT64_MAX};
 constexpr uint64_t kEncodedBytes = 512u << 10;  // of the vectors that are read at once
 
-// Smaller partitions make a search scan less, but each needs a centre, tables and a read.
-uint32_t partitions_for(uint64_t count) {
-    const auto vectors = static_cast<double>(count);
-    return static_cast<uint32_t>(std::max(1.0, std::min(vectors / 192, 4 * std::sqrt(vectors))));
-}
-
 // Searches scan all new vectors while centres are made. So partitions next to a graph, which grow
 // quickly, get centres for more vectors than they have, and keep them longer.
 uint64_t head_start(VersionRange range) {
@@ -196,14 +190,8 @@ Result<bool> PartitionBuilder::prepare() {
 }
 
 Status PartitionBuilder::cluster(uint64_t count) {
-    constexpr uint32_t kFewest = 16;
-    uint32_t wanted = partitions_for(count * width_ * head_start(range_));
-    const auto fits = [&] { return centres_bytes(space_, wanted) <= options_.memory_bytes / 2; };
-    while (wanted > kFewest && !fits()) wanted -= wanted / 4;
-    if (!fits()) {
-        return Status::make_nomem("memory_bytes_max: too small to build partitions of ", count,
-                                  " vectors");
-    }
+    GRAPE_ASSIGN(const uint32_t wanted, centres_for(space_, count * width_ * head_start(range_),
+                                                    options_.memory_bytes / 2));
     options_.progress(0, total_);
     GRAPE_ASSIGN(const std::vector<Place> sources,
                  sample(range_, uint64_t{wanted} * kSamplePerCentre));

@@ -18,7 +18,8 @@ constexpr size_t kFirstRound = 4, kRoundMax = 32;
 PartitionWalk::PartitionWalk(const PartitionIndex& index, const FlatQuery& query, FindPlace find,
                              double deviations)
     : index_(index),
-      candidates_(index.space(), query, Candidates::Items::rows, std::move(find), deviations),
+      candidates_(index.space(), query, Candidates::Items::untested_rows, std::move(find),
+                  deviations),
       nearest_(kEndless) {}
 
 std::vector<PartitionWalk::Near> PartitionWalk::estimate_centres() {

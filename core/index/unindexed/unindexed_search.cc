@@ -175,8 +175,9 @@ Status UnindexedVectors::search(std::span<const SegmentView> segments, const Fla
         GRAPE_TRY(segment.data->rows(entry.item, std::span(&place.row, 1)));
         return place;
     };
-    partition::Candidates candidates(space_, query, partition::Candidates::Items::positions, find,
+    partition::Candidates candidates(space_, query, partition::Candidates::Items::others, find,
                                      kCodeDeviations);
+    partition::ListScanner::Frame frame;
     const bool extends = are_few(space_, segments);
     for (uint32_t number = 0; number < segments.size(); ++number) {
         const SegmentView& segment = segments[number];
@@ -188,8 +189,8 @@ Status UnindexedVectors::search(std::span<const SegmentView> segments, const Fla
         uint32_t end = 0;
         for (const CodeBlock* block = codes->first(); block != nullptr && end < segment.length;
              block = block->next.load(std::memory_order_acquire)) {
-            if (block->repeats_centre) candidates.scanner().keep_centre();
-            if (block->list) GRAPE_TRY(candidates.add(*block->list, number).status());
+            if (!block->repeats_centre) frame.step = 0;
+            if (block->list) GRAPE_TRY(candidates.add(*block->list, number, &frame).status());
             end = block->end;
         }
         GRAPE_TRY(search_unindexed(segment, end, segment.length, space_.shape(), query));

@@ -77,6 +77,7 @@ constexpr Field kQueryBatch[] = {
     field<&QueryBatch::collection, as::CollectionName>("collection_name", 0),
     field<&QueryBatch::searches>("searches", 1,
                                  {.mandatory = true, .max = limits::queries_per_batch_max}),
+    field<&QueryBatch::threads>("threads", 2, {.min = 1}),
 };
 constexpr Field kFacetPoints[] = {
     field<&FacetPoints::collection, as::CollectionName>("collection_name", 0, {.mandatory = true}),

@@ -63,17 +63,6 @@ using NeighbourFields = FieldProducts (*)(const uint8_t* node, const uint8_t* co
 using Hadamard = void (*)(float* values, const float* factors, size_t size);
 Hadamard hadamard_kernel();
 
-// For each of 64 bits: a weight from 0 to 7, as three binary digits, and whether it counts if the
-// bit is 0 instead of 1.
-struct BitWeights {
-    uint64_t inverted = 0, digits[3] = {};
-};
-// Strings of `words` * 64 bits, of which number n starts at data + n * stride.
-struct BitRows {
-    const uint8_t* data = nullptr;
-    size_t words = 0, stride = 0;
-};
-
 struct SearchKernels {
     // See code_encode.h.
     void (*encode)(const float* values, const float* centres, size_t size, float per_step,
@@ -88,9 +77,8 @@ struct SearchKernels {
     // Insert positive numbers into a sorted list of `size`, and keep the smallest 16 or 32. They
     // write that many places.
     void (*insert[2])(double* list, size_t size, const double* entries, size_t count);
-    // Sums the weights that count, for the first `count` of `known` rows. Prefetches later ones.
-    void (*weigh_bits)(const BitWeights* weights, const BitRows& bits, const uint32_t* rows,
-                       size_t count, size_t known, uint32_t* sums);
+    // Arranges 32 codes like those of neighbours. `bytes` of each are read, a multiple of 16.
+    void (*gather)(const uint8_t* const* codes, size_t bytes, uint8_t* block);
 };
 const SearchKernels& search_kernels();
 

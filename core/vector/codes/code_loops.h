@@ -17,6 +17,7 @@
 
 #include "core/vector/codes/code_distance.h"
 #include "core/vector/codes/field_loops.h"
+#include "core/vector/codes/gather_loops.h"
 #include "core/vector/codes/neighbour_loops.h"
 #include "core/vector/codes/packing.h"
 #include "core/vector/codes/rotation_loops.h"
@@ -153,5 +154,5 @@ void score_bits(const uint8_t* query, const uint8_t* const* rows, size_t count, 
              scale_to_tables<Lookup>,                                                             \
              subtract_floats,                                                                     \
              {insert_entries<Lookup, 16>, insert_entries<Lookup, 32>},                            \
-             weigh_bits<Lookup>},                                                                 \
+             gather_codes<Lookup>},                                                               \
     }

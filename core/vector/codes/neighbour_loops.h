@@ -7,7 +7,9 @@
 //   the table
 //   Doubles                 a register with numbers of 64 bits
 //   move_up(low, high, one, two)   `high`, moved up by one and two places, after the end of `low`
-//   smaller, larger, add_odd, weigh   optional replacements for the plain code
+//   smaller, larger, add_odd   optional replacements for the plain code
+//   join(low, high, out)    with a width of 32: reads 16 bytes for each half
+//   Narrow                  with a width of 64: the class with 32
 // All other operations use the vector types of the compiler, which knows the instructions of each
 // target.
 //

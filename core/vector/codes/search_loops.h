@@ -149,38 +149,5 @@ void insert_entries(double* list, size_t size, const double* entries, size_t cou
     }
 }
 
-template <class Lookup>
-[[gnu::always_inline]] inline uint32_t weigh(const BitWeights* weights, const uint8_t* row,
-                                             size_t words) {
-    if constexpr (requires { Lookup::weigh(weights, row, words); })
-        return Lookup::weigh(weights, row, words);
-    int ones = 0, twos = 0, fours = 0;
-    for (size_t w = 0; w < words; ++w) {
-        uint64_t word = 0;
-        __builtin_memcpy(&word, row + 8 * w, sizeof(word));
-        word ^= weights[w].inverted;
-        ones += __builtin_popcountll(word & weights[w].digits[0]);
-        twos += __builtin_popcountll(word & weights[w].digits[1]);
-        fours += __builtin_popcountll(word & weights[w].digits[2]);
-    }
-    return static_cast<uint32_t>(ones + 2 * twos + 4 * fours);
-}
-
-// Rows come from memory, so it is enough that this keeps pace with the prefetches.
-template <class Lookup>
-void weigh_bits(const BitWeights* weights, const BitRows& bits, const uint32_t* rows, size_t count,
-                size_t known, uint32_t* sums) {
-    constexpr size_t kAhead = 24;
-    const size_t words = bits.words, stride = bits.stride;
-    for (size_t i = 0; i < count; ++i) {
-        if (i + kAhead < known) {
-            const uint8_t* const ahead = bits.data + rows[i + kAhead] * stride;
-            for (size_t at = 0; at < stride; at += kCodeLineBytes)
-                __builtin_prefetch(ahead + at, 0, 2);
-        }
-        sums[i] = weigh<Lookup>(weights, bits.data + rows[i] * stride, words);
-    }
-}
-
 }  // namespace
 }  // namespace grape::vector::codes

@@ -90,26 +90,6 @@ struct Lookup : Lookup16 {
     static Floats larger(Floats a, Floats b) { return vmaxnmq_f32(a, b); }
     static Ints smaller(Ints a, Ints b) { return vminq_s32(a, b); }
     static Pairs add_odd(Pairs sums, Pairs bytes) { return vsraq_n_u16(sums, bytes, 8); }
-
-    // Only vectors can count bits here. A byte of `sums` is at most 56.
-    static uint32_t weigh(const BitWeights* weights, const uint8_t* row, size_t words) {
-        const auto* digits = reinterpret_cast<const uint64_t*>(weights);
-        uint32x4_t total = {};
-        const auto add = [&total](uint8x16_t bits, const uint64x2x4_t& of) {
-            const auto part = [&of](int i) { return vreinterpretq_u8_u64(of.val[i]); };
-            bits ^= part(0);
-            uint8x16_t sums = vcntq_u8(bits & part(1));
-            sums = vmlaq_u8(sums, vcntq_u8(bits & part(2)), vdupq_n_u8(2));
-            sums = vmlaq_u8(sums, vcntq_u8(bits & part(3)), vdupq_n_u8(4));
-            total = vpadalq_u16(total, vpaddlq_u8(sums));
-        };
-        for (; words >= 2; words -= 2, row += 16, digits += 8)
-            add(vld1q_u8(row), vld4q_u64(digits));
-        if (words != 0) {
-            add(vcombine_u8(vld1_u8(row), uint8x8_t{}), vld4q_lane_u64(digits, uint64x2x4_t{}, 0));
-        }
-        return vaddvq_u32(total);
-    }
 };
 
 }  // namespace

@@ -7,6 +7,8 @@
 #include <numeric>
 #include <random>
 
+#include "core/vector/k_means.h"
+
 namespace grape::net::cluster::gateway {
 
 using base::Result;
@@ -38,23 +40,15 @@ uint32_t position_of_least(const Values& values) {
     return static_cast<uint32_t>(std::ranges::min_element(values) - values.begin());
 }
 
-// Starts from the first points, which are in random order.
 Table find_means(const Table& points, size_t count) {
-    Table means = {points.dim, points.bytes.substr(0, count * points.dim)};
-    for (int round = 0; round < kMeansRounds; ++round) {
-        std::vector<uint32_t> sums(means.bytes.size()), sizes(count);
-        for (size_t i = 0; i < points.size(); ++i) {
-            const uint32_t nearest = position_of_least(distances_to(points[i], means.bytes));
-            const auto sum = std::span(sums).subspan(nearest * points.dim, points.dim);
-            std::ranges::transform(sum, points[i], sum.begin(), std::plus());
-            ++sizes[nearest];
-        }
-        for (size_t i = 0; i < sums.size(); ++i) {
-            if (const uint32_t size = sizes[i / points.dim]; size != 0)
-                means.bytes[i] = static_cast<char>((sums[i] + size / 2) / size);
-        }
-    }
-    return means;
+    const auto assign = [&points](CellCode means, std::span<uint32_t> nearest) {
+        for (size_t i = 0; i < nearest.size(); ++i)
+            nearest[i] = position_of_least(distances_to(points[i], base::as_text(means)));
+        return Status();
+    };
+    const auto found =
+        vector::k_means(base::as_bytes(points.bytes), points.dim, count, kMeansRounds, assign);
+    return {points.dim, std::string(found->centres.begin(), found->centres.end())};
 }
 
 // Two cells are linked by each point that is in one of them and close to the other.

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "core/engine/maintenance/graph_worker.h"
-#include "core/engine/maintenance/tenant_build.h"
+#include "core/engine/maintenance/list_build.h"
 #include "core/engine/write/write_fields.h"
 #include "tests/unit/core/engine/maintenance/graphs_fixture.h"
 #include "tests/unit/core/engine/services_fixture.h"
@@ -125,7 +125,7 @@ TEST(Drafts, partitions_continue_whether_or_not_they_replace_a_graph) {
 }
 
 TEST(Drafts, a_tenant_index_continues_unless_optimize_must_erase_points) {
-    // Between a deletion and `optimize`, the background may write no file, a draft, or the index.
+    // Between a deletion and `optimize`, the background may write no file, one, or all.
     for (const int later_files : {-1, 0, 1, 100}) {
         const bool deletes = later_files >= 0;
         snapshot::Sizes sizes = sizes_for_drafts(250);  // a file for each 1,000 points
@@ -152,15 +152,15 @@ TEST(Drafts, a_tenant_index_continues_unless_optimize_must_erase_points) {
         ASSERT_TRUE(parts.commit_queue->run(change).ok());
         parts.allow_files(4);
         EXPECT_FALSE(parts.optimize());
-        EXPECT_FALSE(parts.segments().tenants);
+        EXPECT_EQ(parts.segments().lists.listed(), 4000u);
         parts.reopen();
         if (deletes) {
             ASSERT_TRUE(parts.run(deletion("points", 0, 1)).ok() && parts.flush().ok());
             parts.allow_files(later_files);
             const GraphPlan plan{1, 0, [] { return false; }};
             GraphCounts unused;
-            const Status built = build_tenants(parts.services(), *parts.commit_queue, plan, false,
-                                               plan.is_awaited, unused);
+            const Status built = build_lists(parts.services(), *parts.commit_queue, plan, false,
+                                             plan.is_awaited, unused);
             EXPECT_EQ(built.ok(), later_files == 100);
         }
         parts.allow_files(100);
@@ -168,9 +168,10 @@ TEST(Drafts, a_tenant_index_continues_unless_optimize_must_erase_points) {
         EXPECT_EQ(parts.files, deletes ? 7 : 2);  // the deletion also replaces the graph
         const snapshot::VectorSegments segments = parts.segments();
         EXPECT_EQ(segments.draft, nullptr);
-        EXPECT_EQ(segments.tenants->covered(), segments.current());
-        EXPECT_EQ(segments.tenants->index->entries(), segments.current());
-        EXPECT_TRUE(segments.tenants->index->verify().ok());
+        EXPECT_EQ(segments.lists.listed(), segments.current());
+        for (const auto& part : segments.lists.parts())
+            EXPECT_EQ(part.listed, part.file->entries());
+        EXPECT_TRUE(segments.lists.verify(segments.all).ok());
     }
 }
 

@@ -74,30 +74,21 @@ TEST(SearchKernels, make_tables_with_all_sums_of_four_values) {
     }
 }
 
-TEST(SearchKernels, weigh_bits_like_a_plain_loop) {
+TEST(SearchKernels, gather_codes_like_a_plain_loop) {
+    constexpr size_t kBytes = 48;
     std::mt19937_64 random(1);
-    std::vector<BitWeights> weights(7);
-    for (BitWeights& each : weights) each = {random(), {random(), random(), random()}};
-    std::vector<uint64_t> words(800);
-    for (uint64_t& each : words) each = random();
-    std::vector<uint32_t> rows, wanted(40);
-    for (uint32_t row = 0; row < 100; row += 2) rows.push_back(row);
-    for (size_t i = 0; i < wanted.size(); ++i) {
-        for (size_t bit = 0; bit < 64 * weights.size(); ++bit) {
-            const auto at = [bit](uint64_t word) {
-                return static_cast<uint32_t>(word >> bit % 64 & 1);
-            };
-            const BitWeights& of = weights[bit / 64];
-            if (at(words[size_t{8} * rows[i] + bit / 64]) == at(of.inverted)) continue;
-            wanted[i] += at(of.digits[0]) + 2 * at(of.digits[1]) + 4 * at(of.digits[2]);
-        }
+    std::vector<uint8_t> all(4000), wanted(kBytes * kNeighbourCount);
+    for (uint8_t& each : all) each = static_cast<uint8_t>(random());
+    const uint8_t* codes[kNeighbourCount];
+    for (size_t i = 0; i < kNeighbourCount; ++i) {
+        codes[i] = &all[static_cast<size_t>(random() % (all.size() - kBytes))];
+        for (size_t at = 0; at < kBytes; ++at)
+            wanted[at * kNeighbourCount + neighbour_byte(i)] = codes[i][at];
     }
-    const BitRows bits{reinterpret_cast<const uint8_t*>(words.data()), weights.size(), 64};
     for (const SearchKernels* kernels : all_search_kernels()) {
-        std::vector<uint32_t> sums(wanted.size());
-        kernels->weigh_bits(weights.data(), bits, rows.data(), sums.size(), rows.size(),
-                            sums.data());
-        EXPECT_EQ(sums, wanted);
+        std::vector<uint8_t> block(wanted.size());
+        kernels->gather(codes, kBytes, block.data());
+        EXPECT_EQ(block, wanted);
     }
 }
 

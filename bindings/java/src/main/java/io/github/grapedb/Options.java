@@ -1521,6 +1521,13 @@ public final class Options {
             set("searches", items);
             return this;
         }
+
+        /** How many cores the searches of dense vectors may use. Default: one. A cluster ignores
+         *  it. */
+        public QueryBatch threads(long value) {
+            set("threads", value);
+            return this;
+        }
     }
 
     /** Counts the points that have each value of a payload field. */

@@ -1,0 +1,55 @@
+"""A batch of searches on several cores."""
+
+import os
+
+import grapedb
+import numpy as np
+import pytest
+from grapedb import Field
+
+
+@pytest.fixture
+def dice():
+    return np.random.default_rng(int(os.environ["GRAPE_SEED"]))
+
+
+@pytest.fixture
+def db(tmp_path, dice):
+    with grapedb.open(tmp_path / "db") as opened:
+        points = opened.create_collection("points", dim=24)
+        points.upsert(range(6000), dice.standard_normal((6000, 24), np.float32),
+                      [{"even": i % 2 == 0, "tags": [{"n": i % 3}]} for i in range(6000)])
+        points.create_index("even", "bool")
+        opened.optimize()
+        yield opened
+
+
+def found(pages):
+    return [[(hit.id, hit.score, hit.payload) for hit in page] for page in pages]
+
+
+@pytest.mark.parametrize("options", [{}, {"exact": True}, {"filter": Field("even").isin([True])},
+                                     {"filter": Field("tags[].n") == 1}, {"offset": 3}])
+def test_results_do_not_depend_on_the_threads(db, dice, options):
+    points = db.collection("points")
+    queries = dice.standard_normal((int(dice.integers(2, 200)), 24), np.float32)
+    alone = found(points.search_many(queries, **options))
+    for threads in (2, 1000):
+        assert found(points.search_many(queries, threads=threads, **options)) == alone
+        assert found(points.search_many(queries.tolist(), threads=threads, **options)) == alone
+        assert points.search_arrays(queries, threads=threads, **options).ids.tolist() == [
+            [hit[0] for hit in page] for page in alone]
+
+
+def test_a_transaction_sees_its_own_points(db, dice):
+    queries = dice.standard_normal((64, 24), np.float32)
+    with db.transaction() as transaction:
+        points = transaction.collection("points")
+        points.upsert(range(6000, 6064), queries)
+        assert points.search_arrays(queries, 1, threads=2).ids[:, 0].tolist() == list(range(6000, 6064))
+
+
+@pytest.mark.parametrize("threads", [-1, 1.5, "all"])
+def test_a_bad_number_of_threads_is_named(db, threads):
+    with pytest.raises((grapedb.InvalidArgument, TypeError), match="threads"):
+        db.collection("points").search_arrays(np.ones((4, 24), np.float32), threads=threads)

@@ -1,0 +1,187 @@
+// Builds lists of vectors of many shapes, and compares their searches with exact ones.
+#include <numeric>
+#include <set>
+
+#include "core/index/list/list_builder.h"
+#include "core/index/list/list_search.h"
+#include "tests/unit/core/index/graph/graph_fixture.h"
+
+namespace grape::index::list {
+namespace {
+
+using graph::graph_shape;
+using graph::make_vectors;
+using vector::Datatype;
+using vector::Distance;
+
+class Selected final : public RowTest {
+  public:
+    explicit Selected(const field::RowBitset& rows) : rows_(rows) {}
+    bool may_match(uint32_t row) const override { return rows_.test(row); }
+    base::Result<bool> matches(uint32_t row) override { return row % 11 != 0; }
+    uint64_t count_max() const override { return rows_.count(); }
+
+  private:
+    const field::RowBitset& rows_;
+};
+
+// One vector file. A vector's row is its position, and each version has 100 vectors.
+class Listed {
+  public:
+    explicit Listed(graph::TestVectors all) : vectors(std::move(all)) {
+        const VectorShape shape{3, vector::VectorKind::dense, flat.datatype, flat.dim};
+        std::vector<VectorEntry> entries;
+        for (uint32_t i = 0; i < count; ++i) entries.push_back({i, i / 100 + 1});
+        const auto out = create();
+        const auto location = write_section(*out, shape, entries, {}, [&](uint32_t i) {
+            return base::Result(base::Bytes(vectors.at(i), shape.row_bytes()));
+        });
+        segment = {*VectorFile::open(finish(*out), *location, shape, 1), count, {}};
+    }
+
+    std::unique_ptr<storage::BlobWriter> create() {
+        return blobs_->create(++last_file_, storage::BlobKind::graph).value();
+    }
+    std::shared_ptr<storage::Blob> finish(storage::BlobWriter& out) {
+        return *blobs_->open(*out.finish(), storage::BlobKind::graph, storage::Placement::pinned);
+    }
+    // Appends a file for the rows [first, end), as tenants of `tenant_rows` each.
+    void append(uint32_t first, uint32_t end, uint64_t version, uint32_t tenant_rows = UINT32_MAX,
+                uint32_t threads = 1) {
+        std::vector<uint32_t> rows(end - first);
+        std::iota(rows.begin(), rows.end(), first);
+        const auto out = create();
+        ListBuilder builder(*out, flat, find_,
+                            {3, count, [threads] { return threads; }, 64u << 20, false,
+                             [] { return false; }, [](uint64_t, uint64_t) {}},
+                            256);
+        for (std::span<const uint32_t> rest = rows; !rest.empty();) {
+            const size_t size = std::min<size_t>(tenant_rows, rest.size());
+            EXPECT_TRUE(builder.add(rest.first(size)).ok());
+            rest = rest.subspan(size);
+        }
+        EXPECT_TRUE(builder.finish({.version = version}).ok());
+        std::vector<ListSet::Part> parts(lists.parts().begin(), lists.parts().end());
+        parts.push_back({*ListFile::open(finish(*out), 3, flat)});
+        lists = *ListSet::of(std::move(parts), std::span(&segment, 1));
+    }
+    void remove(uint32_t row) {
+        const uint64_t writer = base::next_writer();
+        segment.mark_deleted(row, writer);
+        EXPECT_TRUE(lists.mark_deleted(segment, row, writer).ok());
+    }
+    field::RowBitset each(uint32_t step) const {
+        field::RowBitset rows(count);
+        for (uint32_t row = 0; row < count; row += step) {
+            if (!segment.deleted.test(row)) rows.set(row);
+        }
+        return rows;
+    }
+    // The share of the exact results that searches find. Both ways to select rows must agree on
+    // those that are not listed.
+    double recall(const field::RowBitset& rows, float wanted = 0.99F, size_t results = 10) {
+        const std::vector<uint32_t> listed = rows.list(rows.count());
+        field::RowBitset known = rows;
+        std::vector<uint32_t> unlisted;
+        for (const uint32_t row : listed) {
+            if (lists.entry_of(row) != ListSet::no_entry) continue;
+            unlisted.push_back(row);
+            known.clear(row);
+        }
+        Selected test(known);
+        size_t found = 0, all = 0;
+        for (const std::vector<float>& values : vectors.queries) {
+            std::vector<uint8_t> query(flat.dim * vector::query_element_bytes(flat.datatype));
+            vector::encode_query(values, flat.datatype, flat.distance, query.data());
+            TopK exact(results, order_);
+            const FlatQuery scan{query.data(), &exact, &test};
+            EXPECT_TRUE(flat_search(std::span(&segment, 1), flat, std::span(&scan, 1)).ok());
+            const std::vector<Candidate> truth = exact.take();
+            for (const bool looks_up : {false, true}) {
+                ListSearch search =
+                    looks_up ? ListSearch(lists, listed) : ListSearch(lists, rows, listed.size());
+                EXPECT_TRUE(std::ranges::equal(search.unlisted(), unlisted));
+                TopK top(results, order_);
+                EXPECT_TRUE(search.run({query.data(), &top, &test}, find_, wanted, results).ok());
+                EXPECT_EQ(top.size(), truth.size());
+                std::set<uint32_t> seen;
+                for (const Candidate& each : top.take()) {
+                    EXPECT_TRUE(known.test(each.row) && seen.insert(each.row).second);
+                    found += each.key <= truth.back().key ? 1 : 0;
+                }
+                all += truth.size();
+            }
+        }
+        return static_cast<double>(found) / static_cast<double>(all);
+    }
+
+    const graph::TestVectors vectors;
+    const uint32_t count = static_cast<uint32_t>(vectors.count());
+    const FlatShape flat{vectors.shape.datatype, vectors.shape.distance, vectors.shape.dim};
+    SegmentView segment;
+    ListSet lists;
+
+  private:
+    const std::unique_ptr<storage::BlobStore> blobs_ = storage::blobs::make_memory_blob_store();
+    uint64_t last_file_ = 0;
+    const RowNumbers order_;
+    const partition::FindPlace find_ = [this](const partition::Estimate& entry) {
+        const bool is_gone = entry.item >= count || segment.deleted.test(entry.item);
+        return is_gone ? partition::Place()
+                       : partition::Place{segment.data.get(), entry.item, entry.item};
+    };
+};
+
+TEST(Lists, reach_their_recall_with_every_distance_type_and_filter) {
+    for (const Distance distance : {Distance::cosine, Distance::dot, Distance::euclid}) {
+        for (const auto& [dim, datatype] :
+             {std::pair(3u, Datatype::f32), {50, Datatype::u8}, {260, Datatype::f16}}) {
+            Listed world(make_vectors(graph_shape(dim, distance, datatype), 3000, dim, 8));
+            world.append(0, 3000, 30);
+            for (const uint32_t step : {1u, 7u, 400u}) {
+                EXPECT_GE(world.recall(world.each(step)), 0.97)
+                    << dim << " " << static_cast<int>(distance) << " " << step;
+            }
+            EXPECT_GE(world.recall(world.each(2), 0.99F, 100), 0.98) << dim;
+        }
+    }
+}
+
+TEST(Lists, use_the_newest_entry_of_each_current_vector) {
+    Listed world(make_vectors(graph_shape(24, Distance::euclid), 3000, 1, 8));
+    world.append(0, 2000, 15, 300);  // the rows from 1,500 on have changed since
+    EXPECT_EQ(world.lists.listed(), 1500u);
+    world.append(1000, 2500, 30, 70);
+    EXPECT_EQ(world.lists.parts()[0].listed, 1000u);
+    for (uint32_t row = 0; row < 3000; row += 5) world.remove(row);
+    EXPECT_EQ(world.lists.listed(), 2000u);
+    EXPECT_TRUE(world.lists.verify(std::span(&world.segment, 1)).ok());
+    for (const uint32_t step : {1u, 3u}) EXPECT_GE(world.recall(world.each(step)), 0.97);
+
+    world.segment.mark_deleted(1, base::next_writer());
+    EXPECT_EQ(world.lists.verify(std::span(&world.segment, 1)).code(), base::Code::corrupt);
+}
+
+TEST(Lists, do_not_depend_on_the_threads_of_their_build) {
+    std::set<std::string> contents;
+    for (const uint32_t threads : {1u, 3u}) {
+        Listed world(make_vectors(graph_shape(24, Distance::cosine), 2000, 1, 2));
+        world.append(0, 2000, 20, UINT32_MAX, threads);
+        const storage::Blob& blob = world.lists.parts()[0].file->blob();
+        contents.emplace(base::as_text(blob.read(0, blob.content_bytes())->bytes()));
+    }
+    EXPECT_EQ(contents.size(), 1u);
+}
+
+TEST(Lists, tell_the_tenant_index_of_version_0_4_from_damage) {
+    Listed world(make_vectors(graph_shape(4, Distance::dot), 10, 1, 3));
+    for (const auto& [magic, code] :
+         {std::pair("GTN1", base::Code::unsupported), {"GTN2", base::Code::corrupt}}) {
+        const auto out = world.create();
+        ASSERT_TRUE(out->append(base::as_bytes(magic + std::string(60, '\0'))).ok());
+        EXPECT_EQ(ListFile::open(world.finish(*out), 3, world.flat).status().code(), code);
+    }
+}
+
+}  // namespace
+}  // namespace grape::index::list
