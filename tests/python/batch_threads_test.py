@@ -18,8 +18,8 @@ def db(tmp_path, dice):
     with grapedb.open(tmp_path / "db") as opened:
         points = opened.create_collection("points", dim=24)
         points.upsert(range(6000), dice.standard_normal((6000, 24), np.float32),
-                      [{"even": i % 2 == 0, "tags": [{"n": i % 3}]} for i in range(6000)])
-        points.create_index("even", "bool")
+                      [{"half": i % 2, "tags": [{"n": i % 3}]} for i in range(6000)])
+        points.create_index("half", "integer")
         opened.optimize()
         yield opened
 
@@ -28,7 +28,7 @@ def found(pages):
     return [[(hit.id, hit.score, hit.payload) for hit in page] for page in pages]
 
 
-@pytest.mark.parametrize("options", [{}, {"exact": True}, {"filter": Field("even").isin([True])},
+@pytest.mark.parametrize("options", [{}, {"exact": True}, {"filter": Field("half") == 1},
                                      {"filter": Field("tags[].n") == 1}, {"offset": 3}])
 def test_results_do_not_depend_on_the_threads(db, dice, options):
     points = db.collection("points")
@@ -51,5 +51,5 @@ def test_a_transaction_sees_its_own_points(db, dice):
 
 @pytest.mark.parametrize("threads", [-1, 1.5, "all"])
 def test_a_bad_number_of_threads_is_named(db, threads):
-    with pytest.raises((grapedb.InvalidArgument, TypeError), match="threads"):
+    with pytest.raises((grapedb.InvalidError, TypeError), match="threads"):
         db.collection("points").search_arrays(np.ones((4, 24), np.float32), threads=threads)
