@@ -48,6 +48,17 @@ func TestCloseAfterItWasRefused(t *testing.T) {
 	}
 }
 
+func TestRowsOfSignedBytes(t *testing.T) {
+	small := must[*grape.Collection](t)(open(t).CreateCollection(ctx, "small", grape.CreateCollection{
+		Vectors: map[string]grape.VectorParams{"": {Size: 2, Distance: grape.Dot, Datatype: grape.Int8}}}))
+	must[grape.Written](t)(small.Upsert(ctx, grape.UpsertPoints{Batch: &grape.Columns{
+		IDs: grape.IDs{1}, Vectors: grape.Rows[int8]{Dim: 2, Data: []int8{3, -1}}}}))
+	found := must[[]grape.Point](t)(small.Search(ctx, grape.QueryPoints{Query: grape.Vector{-2, -10}}))
+	if found[0].Score != 4 {
+		t.Errorf("got %+v", found)
+	}
+}
+
 func TestErrors(t *testing.T) {
 	_, err := open(t).Collection("words").Count(ctx, nil)
 	var failure *grape.Error

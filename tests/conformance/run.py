@@ -50,6 +50,7 @@ UNCALLED = {
     "Database::release_memory": "only calls grape_release_memory()",
     "Database::salvage": "is tested through `grape salvage`",
     "Database::change_key": "is tested through `grape change-key`",
+    "byte_blob": "is blob() for other types; the unit test of grape.hpp calls it",
     "Buffer::out": "is for functions of grape.h",
     "Condition::json": "is for Filter",
     "Database::handle": "is for functions of grape.h",

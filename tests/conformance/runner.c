@@ -144,8 +144,8 @@ static int read_vectors(json_object* list, size_t count, float* vectors, uint32_
 }
 
 static int32_t distance_of(json_object* name) {
-    static const char* const kNames[] = {"Cosine", "Dot", "Euclid", "Manhattan"};
-    for (int32_t i = 0; name != NULL && i < 4; i++) {
+    static const char* const kNames[] = {"Cosine", "Dot", "Euclid", "Manhattan", "Hamming"};
+    for (int32_t i = 0; name != NULL && i < 5; i++) {
         if (strcmp(json_object_get_string(name), kNames[i]) == 0) return GRAPE_COSINE + i;
     }
     return 0;

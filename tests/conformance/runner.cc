@@ -53,7 +53,8 @@ bool read_params(json_object* params, std::uint32_t& dim, Distance& distance) {
     static const std::map<std::string, Distance> kDistances = {{"Cosine", Distance::cosine},
                                                                {"Dot", Distance::dot},
                                                                {"Euclid", Distance::euclid},
-                                                               {"Manhattan", Distance::manhattan}};
+                                                               {"Manhattan", Distance::manhattan},
+                                                               {"Hamming", Distance::hamming}};
     json_object* size = member(params, "size");
     const auto found = kDistances.find(text_of(member(params, "distance")));
     if (!has_only(params, kParams) || found == kDistances.end() ||

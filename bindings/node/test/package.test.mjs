@@ -219,6 +219,14 @@ test('columns can have small numbers', async () => {
   await db.close();
 });
 
+test('columns and queries can have signed bytes', async () => {
+  const db = await open(':memory:');
+  const small = await db.createCollection('small', { vectors: { size: 2, distance: 'Dot', datatype: 'int8' } });
+  await small.upsert({ ids: [1], vectors: new Int8Array([3, -1]) });
+  assert.equal((await small.search(new Int8Array([-2, -10])))[0].score, 4);
+  await db.close();
+});
+
 test('large integers are exact', async () => {
   const { db, words } = await openWords();
   const payload = { big: 2n ** 63n - 1n, text: '12345678901234567890', list: [9007199254740993n, 0.1, 1e300] };

@@ -117,6 +117,15 @@ fn a_matrix_needs_whole_rows() {
 }
 
 #[test]
+fn a_matrix_can_have_signed_bytes() {
+    let db = Database::open_in_memory().unwrap();
+    let small = VectorParams::new(2, Distance::Dot).datatype(Datatype::Int8);
+    let small = db.create_collection("small").vectors(small).run().unwrap();
+    small.upsert(vec![1u64], Matrix::i8(vec![3, -1], 2)).run().unwrap();
+    assert_eq!(small.search([-2.0, -10.0]).run().unwrap()[0].score, 4.0);
+}
+
+#[test]
 fn more_arrays_than_blobs_can_be_passed() {
     let db = Database::open_in_memory().unwrap();
     let pages = VectorParams::new(2, Distance::Dot).multivector_config(MaxSim);

@@ -258,6 +258,22 @@ TEST(GrapeHpp, a_backup_opens_with_the_same_points) {
     EXPECT_EQ(copy.get("places", 7).value(), R"({"a":1})");
 }
 
+TEST(GrapeHpp, passes_signed_and_unsigned_bytes) {
+    grape::Database db = open_memory();
+    ASSERT_TRUE(db.create_collection("places", 1, grape::Distance::dot));
+    ASSERT_TRUE(db.upsert("places", {1}, {1}, 1));
+    const auto search = [&](const grape_blob& query) {
+        const std::vector<grape_blob> blobs = {query};
+        const auto reply = db.request_json(
+            R"({"query_points": {"collection_name": "places", "query": {"blob": 0}}})", blobs);
+        return std::string(reply.value().view());
+    };
+    const std::vector<std::int8_t> with_sign{-56};
+    const std::vector<std::uint8_t> without{200};
+    EXPECT_NE(search(grape::byte_blob(with_sign, 1)).find("-56"), std::string::npos);
+    EXPECT_NE(search(grape::byte_blob(without, 1)).find("200"), std::string::npos);
+}
+
 TEST(GrapeHpp, a_closed_database_says_so) {
     grape::Database db = open_memory();
     ASSERT_TRUE(db.close());

@@ -258,12 +258,15 @@ class DatabaseTest {
         try (Database db = Database.inMemory()) {
             Collection words = db.createCollection("words", o -> o
                     .vectors("half", v -> v.size(2).distance(Distance.DOT).datatype(Datatype.FLOAT16))
+                    .vectors("signed", v -> v.size(2).distance(Distance.DOT).datatype(Datatype.INT8))
                     .vectors("byte", v -> v.size(2).distance(Distance.DOT).datatype(Datatype.UINT8)));
             words.upsert(o -> o.batch(new Batch(1).vectors("half", direct.asShortBuffer(), 2)
+                    .signedVectors("signed", ByteBuffer.wrap(new byte[] {3, -1}), 2)
                     .vectors("byte", ByteBuffer.wrap(new byte[] {3, -1}), 2)));
             Map<String, Object> vectors = words.get(1, o -> o.withVector(true)).vectors();
             assertArrayEquals(new float[] {1, -2}, (float[]) vectors.get("half"));
             assertArrayEquals(new float[] {3, 255}, (float[]) vectors.get("byte"));
+            assertArrayEquals(new float[] {3, -1}, (float[]) vectors.get("signed"));
         }
     }
 
