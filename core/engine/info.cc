@@ -114,7 +114,7 @@ Result<reply::CollectionInfo> collection_info(const snapshot::Services& services
     }
     out.graphs = graph_infos(*found->collection, state);
     for (reply::CollectionInfo::GraphInfo& each : out.graphs) {
-        const query::RecallWatch::Report report =
+        const query::watch::RecallWatch::Report report =
             state.vectors[*found->collection->find_vector(each.vector)].watch->report();
         each.checked_queries = report.queries;
         each.checked_recall = report.recall;

@@ -16,6 +16,7 @@ list_sources = files(
   'partition/list_scanner.cc', 'partition/partition_builder.cc', 'partition/partition_index.cc',
   'partition/partition_measure.cc', 'partition/partition_search.cc', 'partition/token_measure.cc',
   'partition/token_search.cc', 'list/list_builder.cc', 'list/list_file.cc', 'list/list_search.cc', 'list/list_set.cc',
+  'plan/planner.cc',
   'unindexed/unindexed_search.cc',
 )
 posting_sources = files(

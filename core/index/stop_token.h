@@ -79,8 +79,11 @@ class StopToken {
     base::Status check() const { return is_requested() ? source_->reason() : base::Status(); }
     // For code that checks seldom. check() skips the clock most of the time.
     base::Status check_now() const {
+        return is_requested_now() ? source_->reason() : base::Status();
+    }
+    bool is_requested_now() const {
         if (source_ != nullptr) source_->refresh();
-        return check();
+        return is_requested();
     }
     bool can_stop() const { return source_ != nullptr; }
 

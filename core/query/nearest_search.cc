@@ -7,9 +7,10 @@
 #include <limits>
 
 #include "core/index/partition/partition_search.h"
+#include "core/index/plan/planner.h"
 #include "core/index/unindexed/unindexed_search.h"
-#include "core/query/plan/planner.h"
-#include "core/query/watch/recall_watch.h"
+#include "core/query/row_filter.h"
+#include "core/vector/convert.h"
 
 namespace grape::query {
 namespace {
@@ -39,22 +40,46 @@ void prefetch(const uint8_t* vector, size_t bytes) {
     }
 }
 
+index::plan::Wish wish_of(const SearchSpace& space, const Nearest& query) {
+    const Effort& effort = query.effort;
+    const float recall = effort.recall != 0 ? effort.recall : space.recall;
+    // With cosine, all scores of a zero query are 0, so the ids decide. Only a scan finds these.
+    const bool is_zero = space.shape.distance == vector::Distance::cosine &&
+                         !query.vector.empty() &&
+                         vector::is_zero(query.vector.data(),
+                                         vector::query_type(space.shape.datatype), space.shape.dim);
+    return {query.limit,
+            query.filter,
+            effort.exact || (recall >= 1 && effort.ef == 0) || is_zero,
+            effort.ef,
+            recall,
+            space.recall_of(effort, index::partition::kDefaultRecall),
+            space.recall_of(effort, index::graph::RecallCurve::default_target),
+            effort.codes};
+}
+
 // A running query and its result heap.
-class Search : public plan::Planner {
+class Search : public index::plan::Planner {
   public:
     Search(const SearchSpace& space, const Nearest& query, uint64_t current)
-        : Planner(space, query, current), top_(make_heap()) {}
+        : Planner({space.segments, space.shape, current, space.graph, space.deleted_nodes,
+                   space.partitions, space.lists, space.is_random_part},
+                  wish_of(space, query)),
+          space_(space),
+          query_(query),
+          top_(make_heap()) {}
 
     // Answers the query from the graph or from the rows that pass its filter. Returns false if that
     // is not possible or too slow; the caller must then scan all segments.
     base::Result<bool> try_alone() {
         if (wanted() == 0) return true;
-        if (!is_exact()) space_.note_search();
+        if (!wish_.is_exact) space_.note_search();
         for (;; top_ = make_heap()) {
             const SearchWay next = way();
             if (query_.filter != nullptr)
-                query_.filter->prepare_for(
-                    next == SearchWay::graph ? static_cast<uint64_t>(expected_visits()) : current_);
+                query_.filter->prepare_for(next == SearchWay::graph
+                                               ? static_cast<uint64_t>(expected_visits())
+                                               : indexes_.current);
             if (next == SearchWay::scan) return false;
             tried_ |= 1u << static_cast<unsigned>(next);
             const base::Result<bool> found = try_way(next);
@@ -103,6 +128,8 @@ class Search : public plan::Planner {
     base::Status exact_keys(std::span<const index::graph::GraphCandidate> candidates,
                             std::span<float> keys) const;
 
+    const SearchSpace& space_;
+    const Nearest& query_;
     index::TopK top_;
 };
 
@@ -171,7 +198,7 @@ base::Status Search::search_lists() {
     const auto find = [this](const index::partition::Estimate& entry) {
         return space_.place_of(entry.item, false);
     };
-    GRAPE_TRY(lists_->run(flat(), find, list_recall(), wanted()));
+    GRAPE_TRY(lists_->run(flat(), find, wish_.list_recall, wanted()));
     const std::span<const uint32_t> others = lists_->unlisted();
     if (static_cast<double>(others.size()) * costs_.row() <= cost_of_unindexed())
         return search_rows(others);
@@ -194,7 +221,7 @@ base::Status Search::search_unindexed(const index::FlatQuery& query) {
             return space_.place_of(entry.item, true);
         };
         GRAPE_TRY(index::partition::search_partitions(*space_.partitions, query, find,
-                                                      reach_recall(), wanted()));
+                                                      wish_.reach_recall, wanted()));
     }
     if (space_.unindexed != nullptr) return space_.unindexed->search(space_.segments, query);
     return index::flat_search(space_.segments, space_.shape, std::span(&query, 1),
@@ -211,7 +238,7 @@ index::graph::GraphQuery Search::graph_query(bool by_rows) {
     query.codes = query_.effort.codes;
     if (query_.effort.ef == 0 && query_.effort.codes.oversampling == 0)
         query.missed_max =
-            1 - (target() != 0 ? target() : index::graph::RecallCurve::default_target);
+            1 - (wish_.recall != 0 ? wish_.recall : index::graph::RecallCurve::default_target);
     query.deleted = space_.deleted_nodes;
     query.test = query_.filter;
     if (query_.filter != nullptr) {
@@ -274,7 +301,7 @@ class WatchedTime {
     const SearchSpace& space_;
     const std::span<const Nearest> queries_;
     const bool is_watched_ =
-        space_.watch != nullptr && !queries_.empty() && RecallWatch::watches(queries_[0].effort);
+        space_.watch != nullptr && !queries_.empty() && space_.watch->watches(queries_[0].effort);
     const uint64_t start_us_ = is_watched_ ? space_.clock->monotonic_us() : 0;
 };
 

@@ -8,6 +8,7 @@
 
 #include "core/index/flat_search.h"
 #include "core/index/graph/graph_search.h"
+#include "core/index/plan/way.h"
 #include "core/query/nearest.h"
 #include "core/query/shard_source.h"
 
@@ -27,7 +28,20 @@ class SegmentIndexes;
 
 namespace grape::query {
 
-class RecallWatch;
+struct SearchSpace;
+
+// Learns of finished searches. Thread-safe.
+class SearchWatch {
+  public:
+    // Whether the collection's aim applies to the query.
+    virtual bool watches(const Effort& effort) const = 0;
+    // Counts the time of these searches, and may keep some. Returns whether a check has become due.
+    virtual bool note(const SearchSpace& space, std::span<const Nearest> queries,
+                      uint64_t spent_us) = 0;
+
+  protected:
+    ~SearchWatch() = default;
+};
 
 // What a search reads: one named vector of a shard.
 struct SearchSpace {
@@ -57,7 +71,7 @@ struct SearchSpace {
     // Only the first few results will remain when they are merged with those of other shards.
     bool is_random_part = false;
     // Null if searches are not watched. A watch needs the clock.
-    RecallWatch* watch = nullptr;
+    SearchWatch* watch = nullptr;
     const base::Clock* clock = nullptr;
 
     // Where the vector of a row is. With `is_partitioned`, only if the partitions have it.
@@ -72,12 +86,7 @@ struct SearchSpace {
 // Empties the heap. Its keys are those of `distance`; similarities count as dot products.
 std::vector<Hit> take_hits(index::TopK& top, vector::Distance distance = vector::Distance::dot);
 
-// How a query is answered. `rows` scores each row that passes the filter, `codes` first compares
-// the codes of these rows in the graph, and `lists` or `tenants` those in the lists. `graph`
-// searches the graph, `partitions` scans a part of the vectors if there is no graph, and `scan`
-// scores all vectors. If an approximate way finds too few results, the query continues with the
-// next cheapest.
-enum class SearchWay : uint8_t { rows, codes, graph, partitions, scan, lists, tenants };
+using SearchWay = index::plan::Way;
 SearchWay way_of(const SearchSpace& space, const Nearest& query);
 std::string_view way_name(SearchWay way);
 // The recall that was measured for the effort of this query, without a filter and for ten results.

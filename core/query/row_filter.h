@@ -12,6 +12,7 @@
 
 #include <memory>
 
+#include "core/index/plan/way.h"
 #include "core/index/row_test.h"
 #include "core/query/row_sets.h"
 
@@ -40,7 +41,7 @@ class RowFacts final : public PointFacts {
     bool was_read_ = false;
 };
 
-class RowFilter final : public index::RowTest {
+class RowFilter final : public index::plan::PlannedFilter {
   public:
     // `given` and `rows` must outlive the result.
     static base::Result<std::unique_ptr<RowFilter>> make(const Filter& given,
@@ -58,20 +59,17 @@ class RowFilter final : public index::RowTest {
     // Completes the sets, unless it is faster to check so many candidates.
     void prepare_for(uint64_t candidates) const;
     void complete() const;
-    bool is_deferred() const { return !deferred_.empty(); }
+    bool is_deferred() const override { return !deferred_.empty(); }
     // Reads the payload if the indexes do not decide, and remembers the result.
     base::Result<bool> matches(uint32_t row) override;
     uint64_t count_max() const override { return count_; }
-    // Whether may_match() is already exact.
-    bool is_exact() const { return sets_.exact(); }
+    bool is_exact() const override { return sets_.exact(); }
 
-    const index::field::RowBitset& possible() const {
+    const index::field::RowBitset& possible() const override {
         complete();
         return sets_.possible;
     }
-    // The same rows in ascending order, if they are known without a pass over all rows. The list
-    // keeps the rows that matches() rejects later.
-    const std::optional<std::vector<uint32_t>>& few_rows() const { return sets_.few; }
+    const std::optional<std::vector<uint32_t>>& few_rows() const override { return sets_.few; }
     const index::field::RowBitset& sure() const {
         complete();
         return sets_.surely();

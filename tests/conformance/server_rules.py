@@ -43,6 +43,11 @@ def has_inexact_number(value, name=None):
     return name in ("value", "any", "except", "start_from") and isinstance(value, int) and value >= 2**63
 
 
+def has_own_types(step):
+    params = step["arguments"].get("vectors")
+    return isinstance(params, dict) and (params.get("datatype") == "int8" or params.get("distance") == "Hamming")
+
+
 Gap = collections.namedtuple("Gap", "name apis reason applies")
 # The first match counts.
 GAPS = [
@@ -66,6 +71,7 @@ GAPS = [
     Gap("extensions", GRPC, "the messages have no if_not_exists, ttl_field, recall or model of a vector",
         lambda step: has_member(step["arguments"], "if_not_exists", "ttl_field", "recall")
         or (step["call"] == "get_collection" and has_member(step.get("result"), "model"))),
+    Gap("bytes_and_bits", GRPC, "the client's messages have no int8 and no Hamming distance", has_own_types),
     Gap("change_feed", GRPC, "the messages have no change_feed_commits, and gRPC has the feed only as a stream",
         lambda step: step["call"] == "get_changes" or has_member(step["arguments"], "change_feed_commits")),
     Gap("facet_numbers", GRPC, "no method describes numbers", lambda step: step["call"] == "facet_numbers"),

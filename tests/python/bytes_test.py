@@ -80,7 +80,8 @@ def test_indexes_find_the_nearest(dice, datatype, distance, index):
             right = 0
             for query in queries:
                 exact = keys(vectors, query, distance)
-                right += sum(exact[hit.id] <= np.sort(exact[::step])[9] for hit in points.search(query, filter=condition))
+                last = np.sort(exact[::step])[9]
+                right += sum(exact[hit.id] <= last for hit in points.search(query, filter=condition))
             assert right >= 0.95 * 10 * len(queries)
 
 
@@ -94,6 +95,14 @@ def test_examples_of_bits_are_averaged_bit_by_bit(dice, datatype):
         points.upsert(range(40), vectors)
         hits = points.search({"recommend": {"positive": [0, 1, 2], "negative": [3]}}, 40)
         assert {hit.id: hit.score for hit in hits} == dict(list(enumerate(keys(vectors, wanted, "hamming")))[4:])
+
+
+@pytest.mark.parametrize("distance", ["cosine", "dot"])
+def test_a_large_average_keeps_its_direction(distance):
+    with grapedb.open("db") as db:
+        points = create(db, "int8", distance, 2)
+        points.upsert(range(4), [[120, 50], [-120, -20], [90, 30], [68, 68]])  # the average is (360, 120)
+        assert [hit.id for hit in points.search({"recommend": {"positive": [0], "negative": [1]}})] == [2, 3]
 
 
 @pytest.mark.parametrize(("datatype", "distance", "vector", "message"), [

@@ -30,7 +30,8 @@ def random_value(rng, depth):
               lambda: rng.choice([None, True, False, -0.0, 2**63 - 1, -2**63]), lambda: {rng.random(), 7}]
     if depth:
         items = (random_value(rng, depth - 1) for _ in range(rng.randrange(5)))
-        makers = [*makers, lambda: list(items), lambda: tuple(items), lambda: {random_text(rng): each for each in items}]
+        makers = [*makers, lambda: list(items), lambda: tuple(items),
+                  lambda: {random_text(rng): each for each in items}]
     return rng.choice(makers)()
 
 

@@ -20,7 +20,8 @@ def data():
     """Like images and their captions, both kinds lie in cones of their own and share little meaning."""
     dice = np.random.default_rng(int(os.environ["GRAPE_SEED"]))
     topics, cones = dice.standard_normal((16, DIM)), unit(dice.standard_normal((2, DIM)))
-    meanings, noise = unit(dice.standard_normal((COUNT + 200, 16)) @ topics), unit(dice.standard_normal((COUNT + 200, DIM)))
+    meanings = unit(dice.standard_normal((COUNT + 200, 16)) @ topics)
+    noise = unit(dice.standard_normal((COUNT + 200, DIM)))
     return (unit(meanings[:COUNT] + 0.3 * noise[:COUNT] + cones[0]),
             unit(0.4 * meanings[COUNT:] + noise[COUNT:] + cones[1]))
 

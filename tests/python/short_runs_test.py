@@ -25,7 +25,7 @@ def vectors():
 
 def delay_s(folder="db"):
     path = pathlib.Path(folder, "DELAY")
-    return struct.unpack("<Q", path.read_bytes())[0] / 1e6 if path.exists() and path.stat().st_size else 0
+    return struct.unpack("<QQ", path.read_bytes())[0] / 1e6 if path.exists() and path.stat().st_size else 0
 
 
 def test_the_next_run_continues_after_a_few_linked_vectors(vectors):
@@ -55,3 +55,12 @@ def test_a_run_begins_later_if_the_one_before_has_saved_nothing(vectors):
         assert time.monotonic() - start >= first >= 2 and delay_s() > 2 * first
         wait_until(lambda: points.info()["status"] == "green")
     assert delay_s() == 0
+
+
+def test_the_time_of_several_runs_ends_a_delay(vectors):
+    pathlib.Path("db/DELAY").write_bytes(struct.pack("<QQ", 1_000_000, 0))
+    for _ in range(5):
+        with grapedb.open("db") as db:
+            db.collection("c").search(vectors[0])
+            time.sleep(0.3)
+    assert delay_s() != 1

@@ -354,7 +354,8 @@ def the_wire_format_is_that_of_the_client(folder):
                 sorted((each.name, outline(each)) for each in message.nested_type), enums(message))
 
     def enums(parent):
-        return {each.name: [(value.name, value.number) for value in each.value]
+        return {each.name: [(value.name, value.number) for value in each.value
+                            if value.name not in ("DatatypeInt8", "Hamming")]  # only Grape has them
                 for each in shared(parent.enum_type)}
 
     source = os.path.join(ROOT, "net", "server", "grpc", "proto")

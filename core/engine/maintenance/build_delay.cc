@@ -17,35 +17,48 @@ base::Path delay_path(const snapshot::Services& services) {
     return has_delays ? services.directory / "DELAY" : base::Path();
 }
 
-uint64_t read_delay_us(const base::Path& path) {
-    if (path.empty()) return 0;
-    uint8_t bytes[sizeof(uint64_t)];
-    const auto file = base::File::open(path, base::File::Mode::read, nullptr);
-    if (!file.ok() || !file->read_at(0, bytes).ok()) return 0;
-    return std::min(base::load_le<uint64_t>(bytes), kDelayUsMax);
-}
-
 }  // namespace
 
 BuildDelay::BuildDelay(const snapshot::Services& services)
-    : clock_(*services.clock),
-      path_(delay_path(services)),
-      opened_us_(clock_.monotonic_us()),
-      delay_us_(read_delay_us(path_)) {}
+    : clock_(*services.clock), path_(delay_path(services)), opened_us_(clock_.monotonic_us()) {
+    if (path_.empty()) return;
+    uint8_t bytes[2 * sizeof(uint64_t)];
+    const auto file = base::File::open(path_, base::File::Mode::read, nullptr);
+    has_file_ = file.ok();
+    if (!has_file_ || !file->read_at(0, bytes).ok()) return;
+    delay_us_ = std::min(base::load_le<uint64_t>(bytes), kDelayUsMax);
+    earlier_us_ = std::min(base::load_le<uint64_t>(bytes + sizeof(uint64_t)), delay_us_);
+}
 
-void BuildDelay::note_start(uint64_t vectors) {
-    if (path_.empty() || vectors < kQuickBuildVectors || std::exchange(has_started_, true)) return;
-    if (clock_.monotonic_us() > not_before_us() + kShortRunUs) return;
-    uint8_t bytes[sizeof(uint64_t)];
-    base::store_le(bytes, 2 * delay_us_ + kShortRunUs);
+void BuildDelay::write(uint64_t delay_us, uint64_t waited_us) {
+    uint8_t bytes[2 * sizeof(uint64_t)];
+    base::store_le(bytes, delay_us);
+    base::store_le(bytes + sizeof(uint64_t), waited_us);
     static_cast<void>(base::remove_file(path_, nullptr));
     auto file = base::File::open(path_, base::File::Mode::create, nullptr);
     has_file_ = file.ok();
     if (file.ok()) static_cast<void>(file->write_at(0, base::Bytes(bytes)));
 }
 
+bool BuildDelay::try_start(uint64_t vectors) {
+    if (path_.empty() || vectors < kQuickBuildVectors || has_started_) return true;
+    const uint64_t waited = waited_us();
+    if (waited < delay_us_) return false;
+    has_started_ = true;
+    if (waited <= delay_us_ + kShortRunUs) write(2 * delay_us_ + kShortRunUs, 0);
+    return true;
+}
+
 void BuildDelay::note_progress() {
     if (std::exchange(has_file_, false)) static_cast<void>(base::remove_file(path_, nullptr));
+}
+
+// If the delay has passed without a build, none was due.
+void BuildDelay::note_end() {
+    if (!has_file_ || has_started_) return;
+    const uint64_t waited = waited_us();
+    if (waited < delay_us_) return write(delay_us_, waited);
+    note_progress();
 }
 
 }  // namespace grape::engine::maintenance

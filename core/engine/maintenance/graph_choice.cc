@@ -234,6 +234,7 @@ bool has_obsolete_index(const snapshot::Sizes& sizes, const snapshot::Collection
         const IndexChoice choice{sizes, collection, shard, vector};
         if (choice.is_graph_obsolete() || choice.are_partitions_obsolete() ||
             choice.are_lists_obsolete() || choice.is_draft_obsolete() ||
+            choice.segments.has_old_records ||
             std::ranges::count(choice.segments.lists.parts(), 0u,
                                &index::list::ListSet::Part::listed) != 0) {
             return true;

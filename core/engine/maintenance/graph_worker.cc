@@ -33,10 +33,14 @@ void look_for_damage(const snapshot::CollectionState& collection) {
     }
 }
 
-bool has_drafts(const snapshot::Services& services, uint32_t collection) {
-    const auto shard = services.snapshots.current()->state().loaded(collection);
+// A draft that no build has finished may have deleted vectors, and new indexes may replace others.
+bool has_leftovers(const snapshot::Services& services, uint32_t collection) {
+    const std::shared_ptr<const snapshot::Snapshot> snapshot = services.snapshots.current();
+    const snapshot::CollectionState* const found = snapshot->state().collections.find(collection);
+    const auto shard = found == nullptr ? nullptr : found->shard->loaded();
     const auto has_draft = [](const auto& segments) { return segments.draft != nullptr; };
-    return shard != nullptr && std::ranges::any_of(shard->vectors, has_draft);
+    return shard != nullptr && (std::ranges::any_of(shard->vectors, has_draft) ||
+                                has_obsolete_index(services.sizes, *found->collection, *shard));
 }
 
 }  // namespace
@@ -47,13 +51,18 @@ void GraphWorker::start() {
 }
 
 void GraphWorker::stop() {
+    bool was_enabled = false;
     {
         const base::MutexLock lock(mutex_);
         stopping_ = true;
-        enabled_ = false;
+        was_enabled = std::exchange(enabled_, false);
         wake_.notify_all();
     }
     thread_.join();
+    if (was_enabled && build_mutex_.try_lock()) {
+        delay_.note_end();
+        build_mutex_.unlock();
+    }
 }
 
 void GraphWorker::pause() {
@@ -102,10 +111,7 @@ void GraphWorker::schedule_check(uint32_t collection) {
 GraphWorker::Waiting& GraphWorker::add_waiting(uint32_t collection) {
     const auto [place, is_new] = waiting_.try_emplace(collection);
     Waiting& waiting = place->second;
-    if (is_new) {
-        waiting.start_us = delay_.not_before_us();
-        wake_.notify_all();
-    }
+    if (is_new) wake_.notify_all();
     waiting.changed = true;
     if (threaded_) return waiting;
     // If the thread does not start, the next commit tries again.
@@ -239,7 +245,7 @@ Status GraphWorker::update(GraphPlan plan, uint64_t percent, const std::function
     std::vector<uint32_t> due, all;
     counts_.collection = collection;
     plan.on_saved = [this] { delay_.note_progress(); };
-    bool in_files = false, cleans = percent == 0;
+    bool in_files = false, cleans = percent == 0, may_begin = true;
     {
         const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
         const snapshot::CollectionState* found = snapshot->state().collections.find(collection);
@@ -250,12 +256,13 @@ Status GraphWorker::update(GraphPlan plan, uint64_t percent, const std::function
             if (choice.is_graph_due(percent)) due.push_back(found->collection->vector(vector).id);
         }
         if (percent != 0 && is_index_due(services_.sizes, *found->collection, *shard, percent))
-            delay_.note_start(shard->rows.live());
+            may_begin = delay_.try_start(shard->rows.live());
         all = found->collection->vector_ids();
         in_files = shard->unflushed_bytes == 0;
         cleans = cleans || has_obsolete_index(services_.sizes, *found->collection, *shard);
     }
     if (cleans) GRAPE_TRY(clean(collection, percent == 0 ? Cleaning::erases : Cleaning::obsolete));
+    if (!may_begin) return Status::make_cancelled("graph build: delayed");
     // Flush first, because a graph contains only vectors in files.
     if (!due.empty() && !in_files) GRAPE_TRY(background_.flush_collection(collection));
     Status refused;
@@ -272,8 +279,7 @@ Status GraphWorker::update(GraphPlan plan, uint64_t percent, const std::function
     GRAPE_TRY(for_each(due, [&] { return update_graph(plan, percent, stop); }));
     GRAPE_TRY(for_each(all, [&] { return update_partitions(plan, percent, !refused.ok(), stop); }));
     GRAPE_TRY(for_each(all, [&] { return update_lists(plan, percent, stop); }));
-    // A draft that no build has finished may have deleted vectors.
-    if (percent == 0 && has_drafts(services_, collection))
+    if (percent == 0 && has_leftovers(services_, collection))
         GRAPE_TRY(clean(collection, Cleaning::drafts));
     return refused;
 }

@@ -37,10 +37,10 @@ base::Status check_recall(const snapshot::Services& services, uint32_t collectio
         query::SearchSpace space = read::search_space(shard, vector);
         space.is_searched = nullptr;
         space.clock = services.clock;
-        query::RecallWatch& watch = *state->vectors[vector].watch;
+        query::watch::RecallWatch& watch = *state->vectors[vector].watch;
         GRAPE_ASSIGN(const bool misses, watch.check(space));
         if (!misses) continue;
-        const query::RecallWatch::Report report = watch.report();
+        const query::watch::RecallWatch::Report report = watch.report();
         const auto percent = [](double share) { return std::round(share * 1000) / 10; };
         services.warn(*found->collection, "searches of vector '",
                       found->collection->vector(vector).name, "' find ", percent(report.recall),

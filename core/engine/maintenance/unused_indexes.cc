@@ -56,6 +56,7 @@ Status delete_unused_indexes(snapshot::Services& services, commit::CommitQueue& 
             if (choice.are_partitions_obsolete()) segments.delete_partitions();
             if (choice.are_lists_obsolete()) segments.lists = {};
             segments.lists.remove_unused();
+            segments.has_old_records = false;
             if (cleaning == Cleaning::drafts || choice.is_draft_obsolete()) segments.draft.reset();
         }
         return remove_unused_records(staged, shard, files);

@@ -263,6 +263,14 @@ Result<query::Example> ExampleReader::average(const request::Recommend& request,
         for (const Plain& each : positive) out.values[i] += each.values[i] * up;
         for (const Plain& each : negative) out.values[i] += each.values[i] * down;
     }
+    // Limiting single elements would change the direction, which alone decides the order.
+    if (field_.shape.datatype == vector::Datatype::i8 &&
+        (field_.distance == vector::Distance::cosine || field_.distance == vector::Distance::dot)) {
+        float most = INT8_MAX;
+        for (const float value : out.values)
+            most = std::max(most, value < INT8_MIN ? -value : value);
+        for (float& value : out.values) value *= INT8_MAX / most;
+    }
     return encode_checked(std::move(out), at);
 }
 

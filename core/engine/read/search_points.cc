@@ -7,6 +7,7 @@
 #include "core/engine/read/search_threads.h"
 #include "core/query/example_search.h"
 #include "core/query/multi_search.h"
+#include "core/query/watch/recall_watch.h"
 
 namespace grape::engine::read {
 

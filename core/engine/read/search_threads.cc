@@ -21,7 +21,14 @@ query::ForEachPart on_threads(const snapshot::Services& services,
             // Later failures are only the effect of the first one.
             if (!ran.ok() && !has_failed.exchange(true)) failures[part] = std::move(ran);
         };
-        GRAPE_TRY(index::graph::Workers(std::min<size_t>(threads, parts)).run(parts, {}, body, 1));
+        bool is_stopped = false;
+        const auto look = [&] {
+            is_stopped =
+                is_stopped || (shard.stop().is_requested_now() && !has_failed.exchange(true));
+        };
+        GRAPE_TRY(
+            index::graph::Workers(std::min<size_t>(threads, parts)).run_long(parts, look, body));
+        if (is_stopped) return shard.stop().check();
         for (const base::Status& each : failures) GRAPE_TRY(each);
         return {};
     };

@@ -79,7 +79,10 @@ Status IndexLoad::load_lists() const {
         GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob, open(record));
         const auto file =
             index::list::ListFile::open(std::move(blob), about().id, collection.flat_shape(vector));
-        if (file.status().code() == base::Code::unsupported) continue;
+        if (file.status().code() == base::Code::unsupported) {
+            segments.has_old_records = true;
+            continue;
+        }
         GRAPE_TRY(file.status());
         if ((*file)->facts().version != record.checkpoint ||
             record.checkpoint > inputs.version.number)

@@ -25,8 +25,8 @@ storage::SegmentRecord record_of(const index::list::ListSet::Part& part) {
             .role = storage::IndexRole::lists};
 }
 
-std::shared_ptr<query::RecallWatch> VectorSegments::make_watch() {
-    return std::make_shared<query::RecallWatch>();
+std::shared_ptr<query::watch::RecallWatch> VectorSegments::make_watch() {
+    return std::make_shared<query::watch::RecallWatch>();
 }
 
 const index::SegmentView* VectorSegments::find(uint32_t segment_id) const {

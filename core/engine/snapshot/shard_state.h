@@ -28,7 +28,7 @@ namespace grape::index::unindexed {
 class UnindexedVectors;
 }
 
-namespace grape::query {
+namespace grape::query::watch {
 class RecallWatch;
 }
 
@@ -53,6 +53,7 @@ struct VectorSegments {
     std::optional<GraphState> graph;
     std::optional<PartitionState> partitions;
     index::list::ListSet lists;
+    bool has_old_records = false;  // the store has an index in a format that is not read any more
     // The record of an unfinished graph, or of unfinished partitions that will replace the graph.
     // The next build continues from it. May be null.
     std::shared_ptr<const storage::SegmentRecord> draft;
@@ -62,8 +63,8 @@ struct VectorSegments {
     // needs neither codes nor partitions. Shared by all snapshots of the shard.
     std::shared_ptr<std::atomic<bool>> is_searched = std::make_shared<std::atomic<bool>>(false);
     // Shared by all snapshots of the shard.
-    std::shared_ptr<query::RecallWatch> watch = make_watch();
-    static std::shared_ptr<query::RecallWatch> make_watch();
+    std::shared_ptr<query::watch::RecallWatch> watch = make_watch();
+    static std::shared_ptr<query::watch::RecallWatch> make_watch();
     // Sparse vectors only. Shared by all snapshots of the shard.
     std::shared_ptr<index::sparse::SegmentIndexes> sparse =
         std::make_shared<index::sparse::SegmentIndexes>();

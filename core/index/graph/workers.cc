@@ -6,6 +6,7 @@
 #include "core/base/cat.h"
 #include "core/base/nomem.h"
 #include "core/base/result.h"
+#include "core/index/stop_token.h"
 
 namespace grape::index::graph {
 
@@ -66,8 +67,7 @@ void Workers::take_items(size_t worker, const std::function<bool()>* stop) {
     }
 }
 
-base::Status Workers::run(size_t items, const std::function<bool()>& stop, const Body& body,
-                          size_t at_once) {
+void Workers::start(size_t items, size_t at_once, const Body& body) {
     body_ = &body;
     at_once_ = at_once;
     items_ = items;
@@ -80,11 +80,28 @@ base::Status Workers::run(size_t items, const std::function<bool()>& stop, const
         busy_ = threads_.size();
     }
     work_.notify_all();
+}
+
+base::Status Workers::run(size_t items, const std::function<bool()>& stop, const Body& body) {
+    constexpr size_t kItemsAtOnce = 16;
+    start(items, kItemsAtOnce, body);
     take_items(0, &stop);
-    {
+    const base::MutexLock lock(mutex_);
+    while (busy_ != 0) done_.wait(mutex_);
+    return outcome();
+}
+
+base::Status Workers::run_long(size_t items, const std::function<void()>& look, const Body& body) {
+    start(items, 1, body);
+    take_items(0, nullptr);
+    for (;; look()) {
         const base::MutexLock lock(mutex_);
-        while (busy_ != 0) done_.wait(mutex_);
+        if (busy_ != 0) done_.wait_for(mutex_, kStopCheckTime);
+        if (busy_ == 0) return outcome();
     }
+}
+
+base::Status Workers::outcome() const {
     if (out_of_memory_.load(std::memory_order_relaxed)) {
         return base::Status::make_nomem("out of memory");
     }

@@ -29,11 +29,14 @@ class Workers {
     // Runs `body` once for each item. The calling thread checks `stop` every few items. If `stop`
     // returns true, run() returns Code::cancelled, and some items have not run. Returns Code::nomem
     // if a body ran out of memory.
-    // A thread takes `at_once` items at a time.
-    base::Status run(size_t items, const std::function<bool()>& stop, const Body& body,
-                     size_t at_once = 16);
+    base::Status run(size_t items, const std::function<bool()>& stop, const Body& body);
+    // For a few long items, which threads take one at a time. While the calling thread waits for
+    // the others, it calls `look` every few milliseconds.
+    base::Status run_long(size_t items, const std::function<void()>& look, const Body& body);
 
   private:
+    void start(size_t items, size_t at_once, const Body& body);
+    base::Status outcome() const;
     void serve(size_t worker);
     void take_items(size_t worker, const std::function<bool()>* stop);
 

@@ -28,6 +28,21 @@ double product_margin(const CodeList& list, double length, double step, double d
     return std::sqrt(of_code * of_code + of_step * of_step) + 0x1p-10 * length * levels;
 }
 
+// The block that begins with an entry, which may be made in `room`, and the one to prefetch.
+std::pair<const uint8_t*, const uint8_t*> block_and_next(const CodeList& list, uint32_t first,
+                                                         graph::AlignedBytes& room) {
+    if (!list.has_blocks()) {
+        list.make_block(first, room);
+        return {room.data(), room.data()};
+    }
+    const uint8_t* const ahead = list.block(std::min(first + 2 * kBlockEntries, list.count() - 1));
+    // The kernel prefetches only the codes of a block, not its numbers.
+    const uint8_t* const numbers = ahead + list.layout().code_bytes() * kBlockEntries;
+    __builtin_prefetch(numbers);
+    __builtin_prefetch(numbers + vector::codes::kCodeLineBytes);
+    return {list.block(first), ahead};
+}
+
 }  // namespace
 
 ListScanner::ListScanner(const Space& space, bool by_product)
@@ -112,21 +127,10 @@ double ListScanner::estimate(const CodeList& list, double bound, double deviatio
     const auto kernel = vector::codes::neighbour_distances(list.layout().bits);
     const auto below = static_cast<uint32_t>(std::min<double>(limit, INT32_MAX));
     const double base = centre - slack, per_unit = 1 / scale;
-    const size_t code_bytes = list.layout().code_bytes() * kBlockEntries;
     uint32_t values[kBlockEntries];
     for (uint32_t first = 0; first < list.count(); first += kBlockEntries) {
         const uint32_t left = list.count() - first;
-        const uint8_t *block = nullptr, *ahead = nullptr;
-        if (list.has_blocks()) {
-            block = list.block(first);
-            ahead = list.block(std::min(first + 2 * kBlockEntries, list.count() - 1));
-            // The kernel prefetches only the codes of a block, not its numbers.
-            __builtin_prefetch(ahead + code_bytes);
-            __builtin_prefetch(ahead + code_bytes + vector::codes::kCodeLineBytes);
-        } else {
-            list.make_block(first, block_);
-            block = ahead = block_.data();
-        }
+        const auto [block, ahead] = block_and_next(list, first, block_);
         uint32_t near = kernel(frame.tables.data(), block, ahead, kKernelZero, below, values);
         if (left < kBlockEntries) near &= (1u << left) - 1;
         for (; near != 0; near &= near - 1) {

@@ -3,10 +3,9 @@
 #include <algorithm>
 #include <cmath>
 
-#include "core/query/nearest_search.h"
 #include "core/query/row_filter.h"
 
-namespace grape::query {
+namespace grape::query::watch {
 namespace {
 
 // They share one scan, which then takes far less than eight times as long.
@@ -39,7 +38,7 @@ float recall_of(std::span<const Hit> found, std::span<const Hit> exact, vector::
 
 }  // namespace
 
-bool RecallWatch::watches(const Effort& effort) {
+bool RecallWatch::watches(const Effort& effort) const {
     return !effort.exact && effort.ef == 0 && effort.recall == 0 && !effort.codes.ignore_packing &&
            effort.codes.oversampling == 0;
 }
@@ -142,4 +141,4 @@ RecallWatch::Report RecallWatch::report() const {
     return summarise();
 }
 
-}  // namespace grape::query
+}  // namespace grape::query::watch

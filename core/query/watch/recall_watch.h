@@ -12,13 +12,11 @@
 
 #include "core/base/mutex.h"
 #include "core/index/field/row_bitset.h"
-#include "core/query/nearest.h"
+#include "core/query/nearest_search.h"
 
-namespace grape::query {
+namespace grape::query::watch {
 
-struct SearchSpace;
-
-class RecallWatch {
+class RecallWatch final : public SearchWatch {
   public:
     struct Report {
         uint32_t queries = 0;  // the latest ones that were checked
@@ -26,12 +24,9 @@ class RecallWatch {
         bool misses_aim = false;  // by more than chance explains
     };
 
-    // Whether the collection's aim applies to the query.
-    static bool watches(const Effort& effort);
-    // Counts the time of these finished searches, and may keep some. Returns whether a check has
-    // become due.
-    bool note(const SearchSpace& space, std::span<const Nearest> queries, uint64_t spent_us)
-        GRAPE_EXCLUDES(mutex_);
+    bool watches(const Effort& effort) const override;
+    bool note(const SearchSpace& space, std::span<const Nearest> queries,
+              uint64_t spent_us) override GRAPE_EXCLUDES(mutex_);
     // Does nothing unless a check is due. Returns whether the recall has begun to miss its aim.
     base::Result<bool> check(const SearchSpace& space) GRAPE_EXCLUDES(mutex_);
     Report report() const GRAPE_EXCLUDES(mutex_);
@@ -56,4 +51,4 @@ class RecallWatch {
     bool was_missed_ GRAPE_GUARDED_BY(mutex_) = false;
 };
 
-}  // namespace grape::query
+}  // namespace grape::query::watch

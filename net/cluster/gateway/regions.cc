@@ -81,6 +81,8 @@ Result<Centroids> read_centroids(const JsonValue& given, const FieldPath& at,
     if (recall <= 0 || recall > 1)
         return Status::make_invalid("placement.recall: must be above 0 and up to 1");
     GRAPE_ASSIGN(const request::VectorParams own, dense_vector(config, name, "placement.using"));
+    if (own.distance == vector::Distance::hamming)
+        return Status::make_invalid("placement: centroids do not work with the Hamming distance");
     if (sample.collection.empty()) {
         GRAPE_ASSIGN(sample.collection,
                      request::read_required(given, "sample", at, request::read_string));

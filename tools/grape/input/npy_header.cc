@@ -133,7 +133,7 @@ NpyElement element_of(const InputFile& file, const std::string& descr) {
         {"f2", {2, GRAPE_F16, false, nullptr}},
         {"u1", {1, GRAPE_U8, false, nullptr}},
         {"f8", {8, GRAPE_F32, false, convert<double>}},
-        {"i1", {1, GRAPE_F32, false, convert<int8_t>}},
+        {"i1", {1, GRAPE_I8, false, nullptr}},
         {"i2", {2, GRAPE_F32, false, convert<int16_t>}},
         {"i4", {4, GRAPE_F32, false, convert<int32_t>}},
         {"i8", {8, GRAPE_F32, false, convert<int64_t>}},

@@ -52,7 +52,7 @@ class VectorFile {
     const std::string& path() const { return file_.path(); }
     uint64_t rows() const { return layout_.rows; }
     uint32_t dim() const { return layout_.dim; }
-    uint32_t type() const { return layout_.element.type; }  // GRAPE_F32, GRAPE_F16, GRAPE_U8
+    uint32_t type() const { return layout_.element.type; }  // of a grape_blob
     std::string row_name(uint64_t row) const { return "row " + std::to_string(row); }
 
     // Reads `count` rows. The blob is valid until the next call.

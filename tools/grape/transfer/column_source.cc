@@ -53,7 +53,9 @@ class ColumnSource final : public PointSource {
         const uint32_t type = vectors_->type();
         requests::VectorParams params;
         params.dim = vectors_->dim();
-        params.type = type == GRAPE_F32 ? "float32" : type == GRAPE_F16 ? "float16" : "uint8";
+        params.type = type == GRAPE_U8 ? "uint8" : type == GRAPE_F16 ? "float16" : "float32";
+        // Otherwise, the collection must keep accepting fractions.
+        if (type == GRAPE_I8 && arguments.text("distance") == "hamming") params.type = "int8";
         return collection_for({{using_, params}}, arguments, "");
     }
 

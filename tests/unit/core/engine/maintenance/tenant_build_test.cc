@@ -157,6 +157,13 @@ TEST_F(Tenants, damage_is_repaired_wherever_it_is) {
     }
 }
 
+TEST_F(Tenants, a_search_is_planned_after_all_points_are_deleted) {
+    TestDatabase database(path(), sizes_for_tenants());
+    fill(database, "Euclid", "cold");
+    database.ask<reply::WriteReply>(deletion("a", 0, kPoints));
+    EXPECT_FALSE(uses_index(database, R"("a")"));
+}
+
 TEST_F(Tenants, the_file_is_replaced_by_erasing_and_ends_with_the_option) {
     TestDatabase database(path(), sizes_for_tenants());
     fill(database);
