@@ -370,11 +370,11 @@ inline grape_blob blob(Slice<float> values, std::uint32_t dim) {
     if (dim == 0 || values.size() % dim != 0) return {values.data(), 0, 0, GRAPE_F32, 0};
     return {values.data(), values.size() / dim, 0, GRAPE_F32, dim};
 }
-inline grape_blob byte_blob(Slice<std::uint8_t> values, std::uint32_t dim) {
+inline grape_blob uint8_blob(Slice<std::uint8_t> values, std::uint32_t dim) {
     if (dim == 0 || values.size() % dim != 0) return {values.data(), 0, 0, GRAPE_U8, 0};
     return {values.data(), values.size() / dim, 0, GRAPE_U8, dim};
 }
-inline grape_blob byte_blob(Slice<std::int8_t> values, std::uint32_t dim) {
+inline grape_blob int8_blob(Slice<std::int8_t> values, std::uint32_t dim) {
     if (dim == 0 || values.size() % dim != 0) return {values.data(), 0, 0, GRAPE_I8, 0};
     return {values.data(), values.size() / dim, 0, GRAPE_I8, dim};
 }

@@ -270,8 +270,8 @@ TEST(GrapeHpp, passes_signed_and_unsigned_bytes) {
     };
     const std::vector<std::int8_t> with_sign{-56};
     const std::vector<std::uint8_t> without{200};
-    EXPECT_NE(search(grape::byte_blob(with_sign, 1)).find("-56"), std::string::npos);
-    EXPECT_NE(search(grape::byte_blob(without, 1)).find("200"), std::string::npos);
+    EXPECT_NE(search(grape::int8_blob(with_sign, 1)).find("-56"), std::string::npos);
+    EXPECT_NE(search(grape::uint8_blob(without, 1)).find("200"), std::string::npos);
 }
 
 TEST(GrapeHpp, a_closed_database_says_so) {
