@@ -344,7 +344,7 @@ std::vector<Hit> take_hits(index::TopK& top, vector::Distance distance) {
 
 std::string_view way_name(SearchWay way) {
     constexpr std::string_view kNames[] = {"rows", "codes", "graph",  "partitions",
-                                           "scan", "codes", "tenants"};
+                                           "scan", "lists", "tenants"};
     return kNames[static_cast<size_t>(way)];
 }
 

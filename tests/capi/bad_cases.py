@@ -237,7 +237,7 @@ bad("a_vector_without_a_size", create_json("new", size=0, distance="Dot"),
     create_fb("new", distance="DOT"), "INVALID", "size")
 bad("a_vector_over_the_limit", create_json("new", size=65537, distance="Dot"),
     create_fb("new", size=65537, distance="DOT"), "LIMIT", ["size", "65536"])
-bad("a_distance_that_is_none", create_json("new", size=3, distance="Hamming"),
+bad("a_distance_that_is_none", create_json("new", size=3, distance="Jaccard"),
     create_fb("new", size=3), "INVALID", "distance")
 bad("a_distance_of_a_newer_schema", None, create_fb("new", size=3, distance=77), "UNSUPPORTED",
     ["distance", "77"])

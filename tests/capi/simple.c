@@ -296,7 +296,7 @@ static void refused_collections_name_the_field(void) {
     CHECK_SAYS("65536");
     CHECK_STATUS(GRAPE_E_INVALID, grape_create_collection(db, "b", 2, 0, 0, &error));
     CHECK_SAYS("distance");
-    CHECK_STATUS(GRAPE_E_INVALID, grape_create_collection(db, "b", 2, 5, 0, &error));
+    CHECK_STATUS(GRAPE_E_INVALID, grape_create_collection(db, "b", 2, 6, 0, &error));
     CHECK_STATUS(GRAPE_OK, grape_close(db, &error));
 }
 

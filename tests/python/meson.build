@@ -8,7 +8,7 @@ extra_files = ['formats_test.py', 'pages_test.py', 'qdrant_test.py', 'questions_
 # These take long.
 extra_files += ['datatypes_test.py', 'deleting_test.py', 'indexes_test.py', 'multi_index_test.py', 'recall_test.py']
 extra_files += ['undoing_test.py', 'batch_threads_test.py', 'bytes_test.py', 'real_queries_test.py']
-extra_files += ['short_runs_test.py']
+extra_files += ['short_runs_test.py', 'lists_test.py']
 release_files = ['deleting_test.py', 'multi_index_test.py', 'recall_test.py', 'undoing_test.py']
 foreach name : ['aio_test.py', 'arguments_test.py', 'batches_test.py', 'paging_test.py', 'deleting_test.py',
                 'collection_test.py', 'database_test.py', 'directory_test.py', 'readonly_test.py',
@@ -19,7 +19,8 @@ foreach name : ['aio_test.py', 'arguments_test.py', 'batches_test.py', 'paging_t
                 'host_test.py', 'places_test.py', 'guest_test.py', 'shortage_test.py', 'stop_test.py',
                 'expired_test.py', 'mishaps_test.py', 'columns_test.py', 'awaited_test.py',
                 'payloads_test.py', 'numbers_test.py', 'scans_test.py', 'undoing_test.py', 'decimals_test.py',
-                'json_test.py', 'batch_threads_test.py', 'bytes_test.py', 'real_queries_test.py', 'short_runs_test.py']
+                'json_test.py', 'batch_threads_test.py', 'bytes_test.py', 'real_queries_test.py',
+                'short_runs_test.py', 'lists_test.py']
   test('python_' + name.split('_')[0], from_path, args: ['pytest', files(name)],
     env: {'GRAPE_PACKAGE': package_parent / 'grapedb', 'GRAPE_UPSERT_MEMORY': upsert_memory.full_path()},
     depends: [package_lib, package_module, package_program, package_files, upsert_memory],

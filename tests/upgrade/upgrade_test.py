@@ -49,7 +49,7 @@ def expect_whole(work):
             assert old == new, each
         expect_same(old, new, str(each))
     assert verified["problems"] == []
-    assert sorted(os.listdir(work / "db")) == ["GRAPE", "RESERVE", "files", "store"]
+    assert set(os.listdir(work / "db")) - {"DELAY"} == {"GRAPE", "RESERVE", "files", "store"}
 
 
 def expect_refusal(work, *words, **expected):

@@ -136,7 +136,7 @@ class Connection(_Connection):
         return self.native.request(encoding, *encode(message))
 
     def read_flat(self, message: bytes, blobs: Sequence[Any] = ()) -> _native.Buffer:
-        """Sends the result of `encode_search()`, `encode_groups()` or `encode_get()`."""
+        """Sends the result of `encode_batch()`, `encode_groups()` or `encode_get()`."""
         return self.native.request(_native.FLATBUFFERS, message, blobs)
 
     def call(self, function: Callable[P, R], *args: P.args, **kwargs: P.kwargs) -> R:
@@ -156,7 +156,7 @@ class AsyncConnection(_Connection):
         return await self._submit(_native.FLATBUFFERS, message, blobs)
 
     async def search(self, *arguments: Any) -> Points[Any] | None:
-        if (message := _native.encode_search(*arguments)) is None:
+        if (message := _native.encode_batch(1, *arguments)) is None:
             return None
         reply = await self.read_flat(message)
         return points(reply, _native.read_points(reply)[0][0])

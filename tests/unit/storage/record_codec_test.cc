@@ -99,8 +99,8 @@ TEST(RecordCodec, refuses_a_collection_that_cannot_be) {
     refuse([](CollectionRecord& r) { r.vectors[0].size = 0; });
     refuse([](CollectionRecord& r) { r.vectors[0].size = base::limits::dim_max + 1; });
     refuse([](CollectionRecord& r) { r.vectors[0].distance = vector::Distance{0}; });
-    refuse([](CollectionRecord& r) { r.vectors[0].distance = vector::Distance{5}; });
-    refuse([](CollectionRecord& r) { r.vectors[0].datatype = vector::Datatype{7}; });
+    refuse([](CollectionRecord& r) { r.vectors[0].distance = vector::Distance{6}; });
+    refuse([](CollectionRecord& r) { r.vectors[0].datatype = vector::Datatype{8}; });
     refuse([](CollectionRecord& r) { r.vectors[0].placement = Placement{3}; });
     refuse([](CollectionRecord& r) { r.vectors[0].kind = VectorKind{3}; });
     refuse([](CollectionRecord& r) { r.vectors[0].idf = true; });

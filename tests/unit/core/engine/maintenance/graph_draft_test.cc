@@ -152,7 +152,7 @@ TEST(Drafts, a_tenant_index_continues_unless_optimize_must_erase_points) {
         ASSERT_TRUE(parts.commit_queue->run(change).ok());
         parts.allow_files(4);
         EXPECT_FALSE(parts.optimize());
-        EXPECT_EQ(parts.segments().lists.listed(), 4000u);
+        EXPECT_EQ(parts.segments().lists.parts().size(), 5u);  // with that from before the tenants
         parts.reopen();
         if (deletes) {
             ASSERT_TRUE(parts.run(deletion("points", 0, 1)).ok() && parts.flush().ok());
@@ -165,7 +165,8 @@ TEST(Drafts, a_tenant_index_continues_unless_optimize_must_erase_points) {
         }
         parts.allow_files(100);
         ASSERT_TRUE(parts.optimize());
-        EXPECT_EQ(parts.files, deletes ? 7 : 2);  // the deletion also replaces the graph
+        // The deletion also replaces the graph. Files from after it stay.
+        EXPECT_EQ(parts.files, deletes ? 7 - std::min(later_files, 6) : 2);
         const snapshot::VectorSegments segments = parts.segments();
         EXPECT_EQ(segments.draft, nullptr);
         EXPECT_EQ(segments.lists.listed(), segments.current());

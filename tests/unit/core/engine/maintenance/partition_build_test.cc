@@ -79,8 +79,9 @@ TEST_F(Partitioned, new_vectors_leave_a_large_graph_alone_until_they_are_a_quart
     put(database, 5200, 400);
     ASSERT_TRUE(has_indexed(database, 5600));
     EXPECT_TRUE(test::wait_until([&] { return info(database).vectors_linked == 1600; }));
+    database.run(R"({"optimize": {}})");
     database.reopen();
-    EXPECT_EQ(graph_files().size(), 1u);
+    EXPECT_EQ(graph_files().size(), 2u);  // the graph and its lists
     expect_right(database);
 }
 
@@ -93,7 +94,7 @@ TEST_F(Partitioned, collections_change_their_index_with_the_memory) {
         database.run(R"({"optimize": {}})");
         EXPECT_EQ(layout(database), has_graphs ? "compact" : "partitions");
         EXPECT_EQ(about(database).indexed_vectors, 4000u);
-        EXPECT_EQ(graph_files().size(), 1u);
+        EXPECT_EQ(graph_files().size(), has_graphs ? 2u : 1u);  // a graph has lists
     }
 }
 

@@ -1,4 +1,4 @@
-// Tests the tenant index in a database, by comparing its searches with exact ones.
+// Tests lists by tenant in a database, by comparing its searches with exact ones.
 #include <gtest/gtest.h>
 
 #include "tests/support/wait_until.h"
@@ -7,7 +7,7 @@
 namespace grape::engine::maintenance {
 namespace {
 
-// A tenant with 1,000 points gets partitions.
+// 1,000 points are enough for lists by tenant.
 snapshot::Sizes sizes_for_tenants() {
     snapshot::Sizes sizes = sizes_for_graphs();
     sizes.partition_vectors_min = 1000;
@@ -41,7 +41,7 @@ class Tenants : public Graphs {
                                is_tenant ? "true" : "false", "}}}"));
     }
     void fill(TestDatabase& database, std::string_view distance = "Euclid",
-              std::string_view memory = "cached") {
+              std::string_view memory = "cold") {
         dim = 64;
         make(database, distance, memory);
         put(database, 0, kPoints);
@@ -90,12 +90,14 @@ class Tenants : public Graphs {
 
 TEST_F(Tenants, searches_stay_right_while_vectors_and_tenants_change) {
     for (const auto& [distance, memory] :
-         {std::pair("Euclid", "cached"), {"Cosine", "cold"}, {"Dot", "cached"}}) {
+         {std::pair("Euclid", "cached"), {"Cosine", "cold"}, {"Dot", "cold"}}) {
+        // In memory, the codes of the graph are faster for so few points.
+        const bool is_cold = std::string_view(memory) == "cold";
         TestDatabase database(path() + distance, sizes_for_tenants());
         fill(database, distance, memory);
         mark(database, 0, 3000);
         for (const char* const tenant : {R"("big")", R"("a")", R"("t3")"}) {
-            EXPECT_TRUE(uses_index(database, tenant)) << distance << tenant;
+            EXPECT_EQ(uses_index(database, tenant), is_cold) << distance << tenant;
         }
         for (uint64_t round = 0; round < 3; ++round) {
             database.ask<reply::WriteReply>(deletion("a", 4000 + 300 * round, 200));
@@ -108,11 +110,11 @@ TEST_F(Tenants, searches_stay_right_while_vectors_and_tenants_change) {
             if (round == 0) database.run(R"({"flush": {}})");
             if (round == 1) database.reopen();
         }
-        EXPECT_TRUE(uses_index(database, R"("a")")) << distance;
+        EXPECT_EQ(uses_index(database, R"("a")"), is_cold) << distance;
     }
 }
 
-TEST_F(Tenants, new_points_get_slots_in_the_background) {
+TEST_F(Tenants, new_points_are_listed_in_the_background) {
     TestDatabase database(path(), sizes_for_tenants(), true);
     fill(database);
     database.run(R"({"pause_background": {}})");
@@ -159,7 +161,7 @@ TEST_F(Tenants, damage_is_repaired_wherever_it_is) {
 
 TEST_F(Tenants, a_search_is_planned_after_all_points_are_deleted) {
     TestDatabase database(path(), sizes_for_tenants());
-    fill(database, "Euclid", "cold");
+    fill(database);
     database.ask<reply::WriteReply>(deletion("a", 0, kPoints));
     EXPECT_FALSE(uses_index(database, R"("a")"));
 }

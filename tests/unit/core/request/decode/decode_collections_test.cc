@@ -64,7 +64,7 @@ TEST(DecodeCollections, refuses_wrong_vector_params) {
               "GRAPE_E_INVALID: vectors.a.size: expected an integer, got a string");
     EXPECT_EQ(params_error(R"({"size":4,"distance":"cosine"})"),
               "GRAPE_E_INVALID: vectors.a.distance: expected one of Cosine, Dot, Euclid, "
-              "Manhattan; got \"cosine\"");
+              "Manhattan, Hamming; got \"cosine\"");
     EXPECT_EQ(params_error(R"({"size":4,"distance":"Dot","memory":"warm"})"),
               "GRAPE_E_INVALID: vectors.a.memory: expected one of cached, pinned, cold; got "
               "\"warm\"");

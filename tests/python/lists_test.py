@@ -1,0 +1,53 @@
+"""Filters that are served by the lists beside a graph, while the points change."""
+
+import os
+
+import grapedb
+import numpy as np
+from grapedb import Field
+
+COUNT, DIM = 34_000, 256
+
+
+def test_filtered_searches_keep_their_recall_while_points_change():
+    dice = np.random.default_rng(int(os.environ["GRAPE_SEED"]))
+    axes = dice.standard_normal((12, DIM), np.float32)
+
+    def draw(count):
+        return dice.standard_normal((count, 12), np.float32) @ axes
+
+    def put(ids):
+        vectors[ids] = draw(len(ids))
+        # Part 1 is one region, which is far from most queries.
+        parts[ids] = np.where(vectors[ids] @ axes[0] > 1.1 * np.linalg.norm(axes @ axes[0]), 1,
+                              np.where(dice.random(len(ids)) < 0.12, 2, 0))
+        points.upsert(ids, vectors[ids], [{"part": int(part)} for part in parts[ids]])
+
+    def check():
+        ways = set()
+        for part, limit in ((1, 10), (2, 10), (2, 40)):
+            ids, right, condition = np.flatnonzero(parts == part), 0, Field("part") == part
+            for query in draw(40):
+                found = [hit.id for hit in points.search(query, limit, filter=condition, payload=False)]
+                assert len(set(found)) == limit and (parts[found] == part).all()
+                right += len(set(found) & set(ids[np.argsort(((vectors[ids] - query) ** 2).sum(axis=1))[:limit]]))
+            assert right >= 0.96 * 40 * limit, part
+            ways.add(points.explain(filter=condition)["search"])
+        assert "lists" in ways
+
+    vectors, parts = np.zeros((COUNT + 2000, DIM), np.float32), np.zeros(COUNT + 2000, np.int64)
+    with grapedb.open("db", background=False) as db:
+        points = db.create_collection("c", dim=DIM, distance="euclid")
+        put(np.arange(COUNT))
+        points.create_index("part", "integer")
+        db.optimize()
+        check()
+        gone = dice.choice(COUNT, 1000, replace=False)
+        points.delete(gone.tolist())
+        parts[gone] = 0
+        put(np.arange(COUNT - 500, COUNT + 2000))
+        check()
+    with grapedb.open("db", background=False) as db:
+        points = db.collection("c")
+        check()
+        assert db.verify()["problems"] == []
