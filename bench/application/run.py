@@ -110,7 +110,7 @@ def measure_filters(grape: Grape, data: Passages) -> None:
     print("| filter | µs | no filter, µs | ratio | recall |\n|---|---:|---:|---:|---:|")
     for name, make in filters.items():
         made = {i: make(i) for i in range(len(data.queries))}
-        own_us, bare_us = microseconds([lambda i, made=made: found(i, made[i]), found], 100)  # type: ignore[misc]
+        own_us, bare_us = microseconds([lambda i, made=made: found(i, made[i]), found], 100)
         recall = statistics.mean(len(found(i, made[i]) & found(i, made[i], True)) / 10 for i in RECALL_QUERIES)
         print(f"| {name} | {own_us:,.0f} | {bare_us:,.0f} | {own_us / bare_us:.2f} | {recall:.3f} |", flush=True)
 

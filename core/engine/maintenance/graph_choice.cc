@@ -157,10 +157,10 @@ bool IndexChoice::are_lists_due(uint64_t percent) const {
     const bool has_tenants = tenant_field() != index::list::ListFacts::no_field;
     const uint64_t wanted = vectors_for_lists(*this), least = sizes.partition_vectors_min;
     if (lists.empty()) {
-        return wanted >=
-               (has_tenants
-                    ? std::max(least, graph_vectors_min(sizes, collection, vector, percent == 0))
-                    : 2 * least);
+        return wanted != 0 &&
+               wanted >= (has_tenants ? std::max(least, graph_vectors_min(sizes, collection, vector,
+                                                                          percent == 0))
+                                      : 2 * least);
     }
     if (are_lists_obsolete()) return false;
     if (std::ranges::any_of(lists.parts(), std::bind_front(&IndexChoice::is_worn, this)))

@@ -104,7 +104,8 @@ Result<GroupedRows> group_rows(const snapshot::ShardSnapshot& shard,
 // Adds the file, and removes the parts in `replaced`. The listed rows are found in a snapshot while
 // commits continue, as in index_marks.h.
 Status enter_lists(snapshot::Services& services, const GraphPlan& plan, IndexFile& out,
-                   std::shared_ptr<const ListFile> file, const std::set<uint32_t>& replaced) {
+                   const std::shared_ptr<const ListFile>& file,
+                   const std::set<uint32_t>& replaced) {
     const base::MutexLock lock(services.register_mutex);
     GRAPE_ASSIGN(const CurrentVector seen, plan.current(services));
     if (seen.shard == nullptr) return {};
@@ -183,12 +184,12 @@ Status append_lists(snapshot::Services& services, commit::CommitQueue& commit_qu
             counts.building_linked = before + done;
         };
         IndexFile out(services, commit_queue, plan);
-        GRAPE_ASSIGN(auto file,
+        GRAPE_ASSIGN(const auto file,
                      write_file(vector, out, grouped.rows, {first, last + 1},
                                 {choice.tenant_field(), vector.shard->checkpoint}, options));
         const bool is_last = last + 1 == grouped.bounds.end();
-        GRAPE_TRY(enter_lists(services, plan, out, std::move(file),
-                              is_last ? replaced : std::set<uint32_t>()));
+        GRAPE_TRY(
+            enter_lists(services, plan, out, file, is_last ? replaced : std::set<uint32_t>()));
         first = last;
     }
     return {};

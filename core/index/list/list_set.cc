@@ -40,8 +40,8 @@ base::Result<ListSet> ListSet::of(std::vector<Part> parts, std::span<const Segme
     uint64_t end = 0;
     for (Part& part : parts) {
         part.first_entry = static_cast<uint32_t>(end);
-        if ((end += part.file->entries()) >= no_entry)
-            return part.file->damaged("there are too many entries");
+        end += part.file->entries();
+        if (end >= no_entry) return part.file->damaged("there are too many entries");
     }
     std::vector<uint32_t> rows;
     for (size_t number = parts.size(); number-- != 0;) {

@@ -19,7 +19,7 @@ double share_beyond(double z) {
 // Candidates were chosen for their low estimates, which hides a part of the error. That matters
 // least for the best ones, so only these are used.
 double missed_share(std::span<ScoredCandidate> candidates, size_t results, double estimate_max) {
-    constexpr size_t kErrorsMin = 16;
+    constexpr size_t kErrorsMin = 16, kResultsMin = 10;
     const auto best = candidates.first(std::min(candidates.size(), std::max(results, kErrorsMin)));
     if (best.size() < 2 || results == 0) return 0;
     std::ranges::partial_sort(
@@ -36,7 +36,8 @@ double missed_share(std::span<ScoredCandidate> candidates, size_t results, doubl
     // texts missed about 2 % of 10 and of 100 results.
     const double deviation = (0.8 + 3.2 / count) * std::sqrt(squares / (count - 1));
     if (!(deviation > 0)) return 0;
-    results = std::min(results, best.size());
+    // If the nearest vector is hidden, the one that was found says nothing about it.
+    results = std::min(std::max(results, kResultsMin), best.size());
     double sum = 0;
     for (const ScoredCandidate& each : best.first(results))
         sum += share_beyond((estimate_max - each.exact - mean) / deviation);

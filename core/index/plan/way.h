@@ -27,9 +27,6 @@ class PlannedFilter : public RowTest {
     // The same rows in ascending order, if they are known without a pass over all rows. The list
     // keeps the rows that matches() rejects later.
     virtual const std::optional<std::vector<uint32_t>>& few_rows() const = 0;
-
-  protected:
-    ~PlannedFilter() = default;
 };
 
 }  // namespace grape::index::plan

@@ -110,7 +110,8 @@ TEST_F(Partitioned, the_setting_overrides_the_choice_and_an_index_always_answers
                           index, "\"}}"));
             EXPECT_TRUE(test::wait_until([&] {
                 EXPECT_EQ(about(database).indexed_vectors, 4000u);
-                return (layout(database) == "partitions") == (index == "partitions");
+                return (layout(database) == "partitions") == (index == "partitions") &&
+                       status(database) == "green";
             }));
             database.reopen();
             EXPECT_EQ(status(database), "green");
