@@ -125,7 +125,12 @@ TEST_F(Tenants, new_points_are_listed_in_the_background) {
     assign(database, 0, 100);
     database.run(base::cat(R"({"set_payload": {"collection_name": "a", "points": [)", ids,
                            R"(], "payload": {"t": "new"}}})"));
-    EXPECT_FALSE(uses_index(database, R"("new")"));
+    const auto list_files = [&] {
+        return std::ranges::count_if(graph_files(), [](const std::string& file) {
+            return storage::read_bytes(file).find("GLS1") != std::string::npos;
+        });
+    };
+    EXPECT_EQ(list_files(), 1);
     database.run(R"({"resume_background": {}})");
     EXPECT_TRUE(test::wait_until([&] {
         fake_clock().now_us += 100'000;
@@ -134,6 +139,7 @@ TEST_F(Tenants, new_points_are_listed_in_the_background) {
     expect_right_tenants(database);
     database.reopen();
     EXPECT_TRUE(uses_index(database, R"("new")"));
+    EXPECT_EQ(list_files(), 2);
     expect_right_tenants(database);
 }
 
