@@ -165,6 +165,31 @@ TEST_F(Tenants, damage_is_repaired_wherever_it_is) {
     }
 }
 
+TEST_F(Tenants, the_threads_of_a_batch_find_the_same_points) {
+    TestDatabase database(path(), sizes_for_tenants());
+    fill(database);
+    put(database, kPoints, 100);
+    std::string searches;
+    for (int id = 0; id < 40; ++id) {
+        searches += base::cat(id == 0 ? "" : ",", R"({"query": )", id, id % 4 == 0 ? "" : ",",
+                              id % 4 == 0 ? "" : among(R"("big", "a")"), "}");
+    }
+    const auto ids_with = [&](int threads) {
+        const auto request = request::decode::decode_request_json(
+            base::cat(R"({"query_batch_points": {"collection_name": "a", "searches": [)", searches,
+                      R"(], "threads": )", threads, "}}"),
+            {});
+        std::vector<uint64_t> ids;
+        for (const auto& each : database.ask<reply::QueryBatchReply>(request->body).results) {
+            for (const auto& hit : each.points) ids.push_back(hit.point.id.as_number());
+        }
+        return ids;
+    };
+    const std::vector<uint64_t> shared = ids_with(3);
+    EXPECT_EQ(shared.size(), 400u);
+    EXPECT_EQ(shared, ids_with(1));
+}
+
 TEST_F(Tenants, a_search_is_planned_after_all_points_are_deleted) {
     TestDatabase database(path(), sizes_for_tenants());
     fill(database);
