@@ -42,9 +42,11 @@ struct GraphQuery {
     std::span<const uint32_t> avoided;
     packing::CodeUse codes;
     const base::ChunkedBitset* deleted = nullptr;  // deleted nodes
-    RowTest* test = nullptr;           // filter; matches() is called at most once per candidate
-    bool test_is_exact = false;        // whether all rows that pass may_match() also pass matches()
-    uint64_t visits_max = UINT64_MAX;  // a search without results gives up if it expects a third
+    RowTest* test = nullptr;     // filter; matches() is called at most once per candidate
+    bool test_is_exact = false;  // whether all rows that pass may_match() also pass matches()
+    // A filtered search with codes of neighbours also stops early if it lacks results and expects
+    // to need more than a third of these visits.
+    uint64_t visits_max = UINT64_MAX;
     // If set, the codes of these rows are compared instead of searching the graph. The rows must be
     // in ascending order; those without a node are skipped.
     const std::vector<uint32_t>* rows = nullptr;

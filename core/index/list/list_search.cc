@@ -11,13 +11,13 @@ namespace {
 
 using base::Status;
 
-// Fewer results say too little about how far the next one may be.
+// The stopping rule needs this many results, so a search for fewer also finds this many.
 constexpr uint64_t kResultsMin = 10;
 // The first round only finds a bound for the others.
 constexpr uint64_t kFirstRowsPerResult = 16;
 
-// By the step of the recall (ReachCurve::step_of()): the least rows, divided by the root of all,
-// and how many times as many rows as lie before the last result.
+// The stopping rule for one recall. A search compares at least `rows` times the square root of the
+// matching rows, and `times` as many rows as it had compared up to its last result.
 struct Patience {
     double rows = 0, times = 0;
 };
@@ -44,7 +44,7 @@ uint64_t rows_compared(uint64_t rows, uint64_t results, float recall) {
 
 ListSearch::ListSearch(const ListSet& lists, std::span<const uint32_t> rows)
     : lists_(lists), selected_(lists.entries_end()) {
-    // A loop that only looks up lets its reads wait for the memory together.
+    // The lookups have a loop of their own, so that their cache misses overlap.
     constexpr size_t kAtOnce = 256;
     for (size_t first = 0; first < rows.size(); first += kAtOnce) {
         const auto some = rows.subspan(first, std::min(kAtOnce, rows.size() - first));
@@ -234,7 +234,7 @@ Status ListSearch::run(const FlatQuery& query, const partition::FindPlace& find,
     entries_.reserve(256);
     const uint64_t first_rows = std::min(results * kFirstRowsPerResult, rows_);
     size_t done = 0;
-    // Scans until it has nearly so many rows. A last short round would not be worth its cost.
+    // Scans until nearly `rows` are compared. A last short round would not be worth its cost.
     const auto scan_until = [&](uint64_t rows, bool doubles) -> Status {
         while (done < order.size() &&
                (rows >= rows_ ? compared_ < rows_ : compared_ * 10 < rows * 9)) {

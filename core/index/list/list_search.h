@@ -24,7 +24,7 @@ class ListSearch {
 
     // The search leaves these rows to the caller.
     std::span<const uint32_t> unlisted() const { return unlisted_; }
-    // Of the listed rows, and of the cells and groups that may have any.
+    // The numbers of the listed rows, and of the cells and groups that may have any.
     uint64_t rows() const { return rows_; }
     uint64_t cells() const { return cells_.size(); }
     uint64_t groups() const { return groups_.size(); }

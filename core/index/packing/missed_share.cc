@@ -36,7 +36,7 @@ double missed_share(std::span<ScoredCandidate> candidates, size_t results, doubl
     // texts missed about 2 % of 10 and of 100 results.
     const double deviation = (0.8 + 3.2 / count) * std::sqrt(squares / (count - 1));
     if (!(deviation > 0)) return 0;
-    // If the nearest vector is hidden, the one that was found says nothing about it.
+    // One result is too small a sample to estimate the misses, so the average covers at least ten.
     results = std::min(std::max(results, kResultsMin), best.size());
     double sum = 0;
     for (const ScoredCandidate& each : best.first(results))

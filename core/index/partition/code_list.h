@@ -126,7 +126,7 @@ class CodeList {
     uint32_t count() const { return header_.count; }
     const uint8_t* centre() const { return centre_; }  // floats
     bool has_blocks() const { return packed_ == nullptr; }
-    // Without blocks: makes the codes and numbers of the one that begins with this entry.
+    // For packed entries: copies the codes and numbers of 32 entries from `first` on into a block.
     void make_block(uint32_t first, graph::AlignedBytes& out) const;
     // The block of an entry.
     const uint8_t* block(uint32_t index) const {

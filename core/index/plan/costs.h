@@ -1,6 +1,6 @@
-// The costs by which a search chooses its way, all in one unit: about a nanosecond of the machine
-// of docs/benchmarks.md. They are estimates, and never depend on a clock, so that the same search
-// always takes the same way. The exact scores of the results, which every way needs, are left out.
+// The costs by which a search chooses its way, all in one unit. Only their ratios matter. They are
+// estimates, and never depend on a clock, so that the same search always takes the same way. The
+// exact scores of the results, which every way needs, are left out.
 // Thread-safe: pure functions.
 #pragma once
 
