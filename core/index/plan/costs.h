@@ -32,7 +32,7 @@ struct Costs {
 
     // One code of a graph in memory, for a known row.
     static double graph_code(const graph::GraphSegment& graph) {
-        return 30 + static_cast<double>(graph.block_shape().code_bytes) / 8;
+        return 40 + static_cast<double>(graph.block_shape().code_bytes) / 6;
     }
     // If a filter passes m of n rows, a graph search makes this many visits times n / m for each
     // candidate that it keeps.
@@ -41,7 +41,7 @@ struct Costs {
     }
     static double visit(const graph::GraphSegment& graph) {
         if (graph.memory() == nullptr) return read;
-        return graph_code(graph) * (graph.uses_neighbour_codes() ? 16 : 5.3);
+        return graph_code(graph) * (graph.uses_neighbour_codes() ? 12 : 4);
     }
 
     // A search of lists for `rows` whose entries are selected. They lie in these cells and groups,
