@@ -10,6 +10,7 @@ core_units = {
     'args': hot_args},
   'graph': {'sources': graph_sources, 'args': hot_args},
   'lists': {'sources': list_sources, 'args': hot_args},
+  'dense': {'sources': dense_sources},
   'postings': {'sources': posting_sources, 'needs': utf8proc_dep},
   'query': {'sources': query_sources},
   'request': {'sources': request_sources, 'needs': schema_dep},

@@ -16,6 +16,7 @@
 #include "core/vector/datatype.h"
 #include "storage/blob.h"
 #include "storage/key_format.h"
+#include "storage/segment_record.h"
 #include "storage/vector_log.h"
 
 namespace grape::storage {
@@ -55,18 +56,6 @@ struct CollectionRecord {
     uint64_t vector_deleted_version = 0;
     std::string ttl_field;  // payload field with the time at which a point expires; empty: none
     uint32_t change_feed_commits = 0;  // number of commits that the change feed keeps; 0: no feed
-};
-// What a record with the index number of a graph names. The values are stored.
-enum class IndexRole : uint8_t { graph_or_partitions = 0, lists = 1, draft = 2 };
-struct SegmentRecord {
-    BlobIdentity blob;
-    uint64_t offset = 0, length = 0;
-    uint32_t segment_id = 0;
-    uint32_t count = 0;
-    uint64_t checkpoint = 0;
-    uint64_t after_version = 0;
-    std::string recall = {};  // of a graph; empty if it was not measured
-    IndexRole role = IndexRole::graph_or_partitions;
 };
 // Each commit that changes points of a shard creates the shard's next version. Databases that
 // applied the same changes to a shard have the same hash for each version.

@@ -48,7 +48,7 @@ struct Reader {
     const snapshot::Snapshot& snapshot;
     const read::ReadView view;
     maintenance::Background& background;
-    const maintenance::GraphCounts& graphs;
+    const index::upkeep::Progress& graphs;
     const maintenance::GarbageCollector& garbage_collector;
     const commit::CommitQueue& commit_queue;
 

@@ -93,11 +93,8 @@ Health::Check check_search(const snapshot::Services& services) {
             const auto shard = state->shard->loaded();
             if (shard == nullptr || collection.recall() >= 1) return;
             for (uint32_t vector = 0; vector < shard->vectors.size(); ++vector) {
-                const auto& graph = shard->vectors[vector].graph;
-                if (!graph || graph->segment->recall().steps.empty() ||
-                    graph->segment->step_for(collection.recall()) != nullptr) {
-                    continue;
-                }
+                const auto about = shard->vectors[vector].describe(collection.recall());
+                if (!about || !about->misses_aim) continue;
                 check = {HealthLevel::warning,
                          cat("collection '", collection.name(), "': searches in vector '",
                              collection.vector(vector).name,

@@ -2,10 +2,8 @@
 
 #include <algorithm>
 
-#include "core/engine/maintenance/graph_choice.h"
+#include "core/engine/maintenance/index_host.h"
 #include "core/engine/read/shard_reader.h"
-#include "core/index/partition/partition_search.h"
-#include "core/index/partition/token_search.h"
 #include "core/query/field_order.h"
 #include "core/query/watch/recall_watch.h"
 #include "core/vector/distance.h"
@@ -32,45 +30,18 @@ Result<std::vector<reply::CollectionInfo::FieldInfo>> field_infos(const read::Sh
     return out;
 }
 
-reply::CollectionInfo::GraphInfo partition_info(const index::partition::PartitionIndex& index,
-                                                float target) {
-    reply::CollectionInfo::GraphInfo info;
-    info.layout = "partitions";
-    info.codes = "quantized";
-    info.file_bytes = index.blob().identity().size_bytes;
-    if (target == 0) target = index::partition::kDefaultRecall;
-    const index::partition::TokenEffort effort = effort_for(index, target);
-    info.method = (index.is_multi() ? effort.effort == 0 : target >= 1) ? "scan" : "partitions";
-    info.recall = index.is_multi() ? effort.recall : index::partition::measured_recall(target);
-    return info;
-}
-
 std::vector<reply::CollectionInfo::GraphInfo> graph_infos(const snapshot::Collection& collection,
                                                           const snapshot::ShardState& state) {
     std::vector<reply::CollectionInfo::GraphInfo> out;
     for (uint32_t vector = 0; vector < state.vectors.size(); ++vector) {
         const snapshot::VectorSegments& segments = state.vectors[vector];
-        if (!segments.graph && segments.partitions) {
-            const float target = collection.recall();
-            out.push_back(partition_info(*segments.partitions->index, target));
-            out.back().vector = collection.vector(vector).name;
-        }
-        if (!segments.graph) continue;
-        const index::graph::GraphSegment& graph = *segments.graph->segment;
-        reply::CollectionInfo::GraphInfo& info = out.emplace_back();
-        info.vector = collection.vector(vector).name;
-        info.layout = graph.neighbours().bits != 0 ? "fast" : "compact";
-        info.file_bytes = graph.blob().identity().size_bytes;
-        info.codes = graph.codes_name();
-        info.default_ef = graph.defaults().ef;
-        if (graph.recall().steps.empty()) continue;
-        if (const auto* const step = graph.step_for(collection.recall())) {
-            info.default_ef = step->ef;
-            info.recall = step->recall;
-        } else {
-            info.method = "scan";
-            info.recall = 1;
-        }
+        const std::optional<index::dense::Description> about =
+            segments.describe(collection.recall());
+        if (!about) continue;
+        const query::watch::RecallWatch::Report checked = segments.watch->report();
+        out.push_back({collection.vector(vector).name, std::string(about->layout),
+                       about->file_bytes, about->default_ef, std::string(about->method),
+                       std::string(about->codes), about->recall, checked.queries, checked.recall});
     }
     return out;
 }
@@ -97,13 +68,12 @@ Result<reply::CollectionInfo> collection_info(const snapshot::Services& services
     GRAPE_ASSIGN(out.fields, field_infos(*reader));
     out.points_count = state.rows.live();
     if (maintenance::is_index_due(services.sizes, *found->collection, state,
-                                  maintenance::kUnindexedPercentIdle)) {
+                                  index::upkeep::kUnindexedPercentIdle)) {
         out.status = "yellow";
     }
     for (uint32_t vector = 0; vector < state.vectors.size(); ++vector) {
         const snapshot::VectorSegments& segments = state.vectors[vector];
-        const uint64_t all = segments.current(),
-                       indexed = all - segments.unindexed() + segments.partitioned();
+        const uint64_t all = segments.current(), indexed = segments.indexed();
         out.vector_counts.push_back({found->collection->vector(vector).name, all, indexed});
         out.segments_count += segments.all.size();
         out.vectors += all;
@@ -113,12 +83,6 @@ Result<reply::CollectionInfo> collection_info(const snapshot::Services& services
         }
     }
     out.graphs = graph_infos(*found->collection, state);
-    for (reply::CollectionInfo::GraphInfo& each : out.graphs) {
-        const query::watch::RecallWatch::Report report =
-            state.vectors[*found->collection->find_vector(each.vector)].watch->report();
-        each.checked_queries = report.queries;
-        each.checked_recall = report.recall;
-    }
     out.file_bytes = state.file_vector_bytes();
     out.heap_bytes = state.heap_bytes();
     out.vector_bytes = state.live_vector_bytes();
@@ -162,7 +126,7 @@ Result<reply::AliasesReply> aliases(const snapshot::Snapshot& snapshot,
 reply::DatabaseInfoReply database_info(const snapshot::Services& services,
                                        const snapshot::Snapshot& snapshot,
                                        const maintenance::Background& background,
-                                       const maintenance::GraphCounts& graphs,
+                                       const index::upkeep::Progress& graphs,
                                        const maintenance::GarbageCollector& garbage_collector,
                                        const Status& health) {
     reply::DatabaseInfoReply out;

@@ -17,7 +17,7 @@ base::Result<reply::AliasesReply> aliases(const snapshot::Snapshot& snapshot,
 reply::DatabaseInfoReply database_info(const snapshot::Services& services,
                                        const snapshot::Snapshot& snapshot,
                                        const maintenance::Background& background,
-                                       const maintenance::GraphCounts& graphs,
+                                       const index::upkeep::Progress& graphs,
                                        const maintenance::GarbageCollector& garbage_collector,
                                        const base::Status& health);
 

@@ -52,23 +52,16 @@ Result<uint64_t> end_log_file(snapshot::Services& services, commit::CommitQueue&
     return last;
 }
 
-FileNumbers graphs_with_deleted_nodes(const snapshot::Snapshot& snapshot) {
+FileNumbers indexes_with_traces(const snapshot::Snapshot& snapshot) {
     FileNumbers files;
     snapshot.state().collections.for_each(
         [&](uint32_t, const std::shared_ptr<const snapshot::CollectionState>& collection) {
             const auto shard = collection->shard->loaded();
             if (shard == nullptr) return;
             for (const snapshot::VectorSegments& each : shard->vectors) {
-                if (each.partitions &&
-                    (each.outdated_entries() != 0 || each.partitions->index->facts().has_traces)) {
-                    files.insert(each.partitions->index->blob().identity().file_number);
+                for (const index::dense::IndexFile& file : each.files()) {
+                    if (file.has_traces) files.insert(file.record.blob.file_number);
                 }
-                for (const auto& part : each.lists.parts()) {
-                    if (part.listed != part.file->entries())
-                        files.insert(part.file->blob().identity().file_number);
-                }
-                if (!each.graph || each.graph->deleted.count() == 0) continue;
-                files.insert(each.graph->segment->blob().identity().file_number);
             }
         });
     return files;
@@ -145,9 +138,9 @@ Status DatabaseImpl::erase_deleted(index::StopToken stop) {
         return Status::make_io(
             "erase_deleted: garbage collection has failed; open the database again");
     }
-    const FileNumbers graphs = graphs_with_deleted_nodes(*services_.snapshots.current());
+    const FileNumbers graphs = indexes_with_traces(*services_.snapshots.current());
     GRAPE_TRY(build_indexes({}, stop));
-    for (const uint64_t file : graphs_with_deleted_nodes(*services_.snapshots.current())) {
+    for (const uint64_t file : indexes_with_traces(*services_.snapshots.current())) {
         if (!graphs.contains(file)) continue;
         return Status::make_nomem("erase_deleted: a graph could not be rebuilt: ",
                                   background_->last_error());

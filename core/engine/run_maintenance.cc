@@ -40,9 +40,7 @@ void load_mapped_pages(const snapshot::VectorSegments& segments) {
         if (segment.data->in_file())
             load_if_mapped(static_cast<const index::VectorFile&>(*segment.data).blob());
     }
-    if (segments.graph) load_if_mapped(segments.graph->segment->blob());
-    if (segments.partitions) load_if_mapped(segments.partitions->index->blob());
-    for (const auto& part : segments.lists.parts()) load_if_mapped(part.file->blob());
+    for (const index::dense::IndexFile& file : segments.files()) load_if_mapped(*file.blob);
 }
 
 }  // namespace

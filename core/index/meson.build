@@ -3,7 +3,7 @@ graph_sources = files(
   'graph/graph_builder.cc', 'graph/graph_code.cc', 'graph/graph_header.cc', 'graph/graph_reuse.cc',
   'graph/graph_search.cc', 'graph/graph_section.cc', 'graph/graph_segment.cc', 'graph/link_choice.cc',
   'graph/link_filler.cc', 'graph/neighbour_codes.cc', 'graph/projection.cc', 'graph/projection_training.cc',
-  'graph/query_sample.cc', 'graph/scale_training.cc', 'graph/search_limits.cc', 'graph/tuning.cc', 'graph/workers.cc',
+  'graph/query_sample.cc', 'graph/scale_training.cc', 'graph/search_limits.cc', 'graph/tuning.cc',
   'packing/bits_packer.cc', 'packing/code_packer.cc', 'packing/product_packer.cc', 'packing/missed_share.cc',
   'recall/equal_vectors.cc', 'recall/exact_sample.cc', 'recall/recall_measure.cc',
   'recall/scale_choice.cc',
@@ -16,8 +16,13 @@ list_sources = files(
   'partition/list_scanner.cc', 'partition/partition_builder.cc', 'partition/partition_index.cc',
   'partition/partition_measure.cc', 'partition/partition_search.cc', 'partition/token_measure.cc',
   'partition/token_search.cc', 'list/list_builder.cc', 'list/list_file.cc', 'list/list_search.cc', 'list/list_set.cc',
-  'plan/planner.cc',
-  'unindexed/unindexed_search.cc',
+  'unindexed/unindexed_search.cc', 'workers.cc',
+)
+dense_sources = files(
+  'upkeep/graph_build.cc', 'upkeep/graph_choice.cc', 'upkeep/graph_draft.cc', 'upkeep/graph_vectors.cc',
+  'upkeep/index_marks.cc', 'upkeep/list_build.cc', 'upkeep/partition_build.cc', 'upkeep/upkeep.cc',
+  'dense/indexed_vectors.cc', 'dense/load_indexes.cc', 'dense/multi_search.cc', 'dense/parts.cc', 'dense/planner.cc',
+  'dense/search.cc', 'dense/verify_indexes.cc',
 )
 posting_sources = files(
   'field/bitset_cache.cc', 'field/field_entries.cc', 'field/field_key.cc', 'field/field_layout.cc',

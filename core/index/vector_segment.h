@@ -117,6 +117,11 @@ struct SegmentView {
     bool is_covered(uint32_t position) const {
         return indexed.test(position) || partitioned.test(position);
     }
+    // Gives a position the marks of the indexes that its vector has in another segment.
+    void copy_marks(uint32_t position, const SegmentView& from, uint32_t there, uint64_t writer) {
+        if (from.indexed.test(there)) indexed.set(position, writer);
+        if (from.partitioned.test(there)) partitioned.set(position, writer);
+    }
     // Size of all vectors.
     uint64_t stored_bytes() const { return data->stored_bytes(length); }
     // Size of the deleted vectors. An estimate if vectors have different sizes.

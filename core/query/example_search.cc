@@ -4,7 +4,6 @@
 #include <cmath>
 #include <cstring>
 
-#include "core/query/multi_search.h"
 #include "core/query/row_filter.h"
 
 namespace grape::query {
@@ -64,7 +63,7 @@ std::optional<Example> join(const ByExamples& order) {
 ExampleSearch::ExampleSearch(const SearchSpace& space, const Stage& stage, const ByExamples& order,
                              uint64_t limit)
     : space_(space), stage_(stage), order_(order) {
-    if (order.effort.exact || (space.graph == nullptr && space.partitions == nullptr)) return;
+    if (order.effort.exact || !space.vectors.has_index()) return;
     const uint64_t wanted = std::min<uint64_t>(limit, space.shard.live()) + stage.excluded.size();
     for (const Example& leader : std::span(order.examples).first(order.score.leaders)) {
         searches_.push_back({leader.elements, wanted, std::nullopt, stage.filter, order.effort});
@@ -81,9 +80,7 @@ bool ExampleSearch::uses_index() const {
     const uint64_t rows =
         stage_.filter != nullptr ? stage_.filter->count_max() : space_.shard.live();
     if (searches_.front().limit * searches_.size() * 2 * kRowsPerFound > rows) return false;
-    if (is_multi()) return multi_recall(space_, searches_.front()).has_value();
-    const SearchWay way = way_of(space_, searches_.front());
-    return way != SearchWay::scan && way != SearchWay::rows;
+    return !way_of(space_, searches_.front()).is_exact;
 }
 
 base::Result<std::vector<std::vector<Hit>>> ExampleSearch::find_lists() const {

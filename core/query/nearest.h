@@ -7,19 +7,13 @@
 #include <optional>
 #include <vector>
 
-#include "core/index/packing/code_packer.h"
+#include "core/index/dense/search.h"
 
 namespace grape::query {
 
 class RowFilter;
 
-// How exact a search for the nearest vectors is.
-struct Effort {
-    bool exact = false;  // compare all vectors, without the graph
-    uint32_t ef = 0;     // `ef` of the graph search; 0: default
-    index::packing::CodeUse codes;
-    float recall = 0;  // to reach, unless `ef` is set; 0: that of the collection
-};
+using Effort = index::dense::Effort;
 
 // A search for the points nearest to a vector.
 struct Nearest {

@@ -12,7 +12,7 @@
 
 #include <memory>
 
-#include "core/index/plan/way.h"
+#include "core/index/dense/search.h"
 #include "core/index/row_test.h"
 #include "core/query/row_sets.h"
 
@@ -41,7 +41,7 @@ class RowFacts final : public PointFacts {
     bool was_read_ = false;
 };
 
-class RowFilter final : public index::plan::PlannedFilter {
+class RowFilter final : public index::dense::PlannedFilter {
   public:
     // `given` and `rows` must outlive the result.
     static base::Result<std::unique_ptr<RowFilter>> make(const Filter& given,
@@ -57,7 +57,7 @@ class RowFilter final : public index::plan::PlannedFilter {
     // With `may_defer`, results are valid only if this is ok afterwards.
     const base::Status& status() const { return status_; }
     // Completes the sets, unless it is faster to check so many candidates.
-    void prepare_for(uint64_t candidates) const;
+    void prepare_for(uint64_t candidates) const override;
     void complete() const;
     bool is_deferred() const override { return !deferred_.empty(); }
     // Reads the payload if the indexes do not decide, and remembers the result.

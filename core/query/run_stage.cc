@@ -9,7 +9,6 @@
 #include "core/query/diversity.h"
 #include "core/query/example_search.h"
 #include "core/query/field_order.h"
-#include "core/query/multi_search.h"
 #include "core/query/row_filter.h"
 #include "core/query/text_ranking.h"
 
@@ -85,8 +84,8 @@ Result<std::optional<std::vector<Hit>>> run_sparse(const StageSource& source, co
     }
     index::sparse::SparseSearch search(
         {order.example.sparse(), &top, stage.filter, source.shard.stop()});
-    GRAPE_TRY(space.sparse == nullptr ? index::sparse::scan_segments(space.segments, search)
-                                      : space.sparse->search(space.segments, search));
+    GRAPE_TRY(space.sparse == nullptr ? index::sparse::scan_segments(space.vectors.all, search)
+                                      : space.sparse->search(space.vectors.all, search));
     return std::optional(first_hits(stage, take_hits(top), limit));
 }
 
@@ -345,8 +344,7 @@ std::string_view method_of(const StageSource& source, const Stage& stage) {
         if (order->field.shape.kind == VectorKind::sparse) return "sparse";
         const SearchSpace space = source.space(order->field.number);
         const Nearest plan = DenseSearch{stage, *order, stage.limit}.plan();
-        if (order->field.shape.kind == VectorKind::dense) return way_name(way_of(space, plan));
-        return multi_recall(space, plan) ? "partitions" : "scan";
+        return way_of(space, plan).name;
     }
     const auto* examples = std::get_if<ByExamples>(&stage.order);
     if (examples != nullptr && stage.inputs.empty() &&

@@ -1,6 +1,7 @@
 // ShardSource: one shard in one snapshot, as queries read it: its rows with their ids, payloads and
 // vectors, and its payload indexes. The engine implements it for snapshots and staged commits, and
 // the tests implement it with plain containers.
+// find_row(), vector() and payload() of a snapshot check stop().
 // Not thread-safe: only one thread at a time may use a ShardSource.
 #pragma once
 
@@ -10,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/index/dense/search.h"
 #include "core/index/field/bitset_cache.h"
 #include "core/index/field/field_source.h"
 #include "core/index/flat_search.h"
@@ -52,7 +54,7 @@ struct FieldIndex {
     }
 };
 
-class ShardSource : public index::RowOrder {
+class ShardSource : public index::dense::RowVectors {
   public:
     // All row numbers are less than this.
     virtual uint32_t high() const = 0;
@@ -62,18 +64,6 @@ class ShardSource : public index::RowOrder {
     virtual base::Result<std::optional<uint32_t>> find_row(const payload::PointId& id) const = 0;
     // Returns whether the row has a vector with this name. An unknown name is not an error.
     virtual bool has_vector(uint32_t row, std::string_view name) const = 0;
-    // Returns the stored vector of a row as a block with one vector. `vectors` is null if the row
-    // has none. `number` is the vector's number in the collection.
-    virtual base::Result<index::VectorBlock> vector(uint32_t number, uint32_t row) const = 0;
-    // A faster vector() for dense vectors. Returns null if that is needed instead.
-    virtual const uint8_t* peek(uint32_t /*number*/, uint32_t /*row*/) const { return nullptr; }
-    // Returns the segment with the vector of a row, or null, and sets its position.
-    virtual const index::SegmentView* locate(uint32_t /*number*/, uint32_t /*row*/,
-                                             uint32_t* /*position*/) const {
-        return nullptr;
-    }
-    // A hint that vector() will soon be called for the row.
-    virtual void prefetch(uint32_t /*row*/) const {}
     // The payload in binary form (core/payload).
     virtual base::Result<std::string> payload(uint32_t row) const = 0;
     // Bitsets with high() bits: all live rows, and the live rows whose payload was written in the
@@ -90,8 +80,6 @@ class ShardSource : public index::RowOrder {
     virtual const FieldIndex* field(const payload::JsonPath& path) const = 0;
     // The cache for results of index lookups; null if there is none.
     virtual index::field::BitsetCache* answers() const { return nullptr; }
-    // Tells when to stop reading. find_row(), vector() and payload() of a snapshot check it.
-    virtual index::StopToken stop() const { return {}; }
     // Orders rows by point id.
     bool before(uint32_t row_a, uint32_t row_b) const final { return id(row_a) < id(row_b); }
 };

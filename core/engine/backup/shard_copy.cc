@@ -78,17 +78,9 @@ Status Copier::copy_files() {
             GRAPE_TRY(copy_section(file.blob(), BlobKind::vectors, vector_id,
                                    commit::record_of(file, state_.version.number)));
         }
-        const auto copy_index = [&](const storage::Blob& blob, storage::SegmentRecord record) {
-            return copy_section(blob, BlobKind::graph, storage::kGraphIndexBase + vector_id,
-                                std::move(record));
-        };
-        if (const auto& own = segments.partitions) {
-            GRAPE_TRY(copy_index(own->index->blob(), own->record()));
-        }
-        for (const auto& part : segments.lists.parts())
-            GRAPE_TRY(copy_index(part.file->blob(), snapshot::record_of(part)));
-        if (const auto& own = segments.graph) {
-            GRAPE_TRY(copy_index(own->segment->blob(), own->record()));
+        for (const index::dense::IndexFile& file : segments.files()) {
+            GRAPE_TRY(copy_section(*file.blob, BlobKind::graph,
+                                   storage::kGraphIndexBase + vector_id, file.record));
         }
     }
     for (const snapshot::FieldSegments& field : state_.fields) {
@@ -237,10 +229,7 @@ Status Copier::flush() {
     auto state = std::make_shared<snapshot::ShardState>(state_);
     state->row_files = nullptr;
     state->log_files.clear();
-    for (snapshot::VectorSegments& segments : state->vectors) {
-        segments.delete_graph();
-        segments.delete_partitions();
-    }
+    for (snapshot::VectorSegments& segments : state->vectors) segments.drop_indexes();
     commit::CommitQueueState database;
     database.database.commit = copy_.commit;
     database.database.put({collection_, std::make_shared<snapshot::LazyShard>(std::move(state))},

@@ -8,7 +8,6 @@
 #include "core/engine/commit/idempotency.h"
 #include "core/engine/maintenance/compaction_choice.h"
 #include "core/engine/maintenance/row_reuse.h"
-#include "core/index/unindexed/unindexed_search.h"
 
 namespace grape::engine::maintenance {
 
@@ -29,8 +28,7 @@ constexpr uint64_t kRestUs = 60'000'000;  // delay before failed work is retried
 // After an error, searches score the vectors exactly.
 void encode_new_vectors(const snapshot::ShardState& shard) {
     for (const snapshot::VectorSegments& segments : shard.vectors) {
-        if (segments.codes == nullptr || !*segments.is_searched || !segments.last_is_open) continue;
-        static_cast<void>(segments.codes->encode(std::span(&segments.all.back(), 1)));
+        if (segments.last_is_open) static_cast<void>(segments.encode(segments.all.back()));
     }
 }
 

@@ -5,8 +5,7 @@
 
 #include "core/engine/commit/segment_records.h"
 #include "core/engine/maintenance/field_compaction.h"
-#include "core/engine/maintenance/index_marks.h"
-#include "core/index/unindexed/unindexed_search.h"
+#include "core/engine/maintenance/index_host.h"
 
 namespace grape::engine::maintenance {
 
@@ -86,8 +85,7 @@ index::SegmentView marked_segment(const VectorOutput& output, const snapshot::Ve
         GRAPE_DCHECK(old != nullptr);
         for (uint32_t position = 0; old != nullptr && position < moved.size(); ++position) {
             if (moved[position] == VectorOutput::kNotCopied) continue;
-            if (old->indexed.test(position)) out.indexed.set(moved[position], writer);
-            if (old->partitioned.test(position)) out.partitioned.set(moved[position], writer);
+            out.copy_marks(moved[position], *old, position, writer);
         }
     }
     return out;
@@ -104,8 +102,7 @@ Status Registration::prepare_segments() {
         if (now.shard == nullptr) continue;  // apply() will discard the files
         const snapshot::VectorSegments& segments = now.segments();
         added_[vector] = marked_segment(outputs()[vector], segments);
-        if (segments.codes == nullptr || !*segments.is_searched) continue;
-        const Status made = segments.codes->encode(std::span(&added_[vector], 1));
+        const Status made = segments.encode(added_[vector]);
         // Not an error: searches use the full vectors instead, and a damaged graph must not prevent
         // a flush.
         if (!made.ok()) {
@@ -175,12 +172,7 @@ void Registration::swap_segments(snapshot::ShardState& state) {
             }
             return gone;
         });
-        if (output.file == nullptr) continue;
-        // A commit may have dropped an index meanwhile.
-        index::SegmentView added = added_[vector];
-        if (!segments.graph) added.indexed = {};
-        if (!segments.partitions) added.partitioned = {};
-        segments.add_file(std::move(added));
+        if (output.file != nullptr) segments.add_file(added_[vector]);
     }
 }
 

@@ -133,7 +133,7 @@ bool wants_flush(const snapshot::Sizes& sizes, const snapshot::ShardState& state
     const uint64_t row_bytes = state.changed_row_bytes();
     if (state.unflushed_bytes >= sizes.flush_vector_bytes) return true;
     // Each search compares all unflushed vectors, which takes longer than a search of the graph.
-    const auto is_slowed = [](const auto& each) { return each.graph && *each.is_searched; };
+    const auto is_slowed = [](const auto& each) { return each.is_slowed_by_new_vectors(); };
     if (state.unflushed_bytes > sizes.flush_vector_bytes / 2 &&
         std::ranges::any_of(state.vectors, is_slowed)) {
         return true;

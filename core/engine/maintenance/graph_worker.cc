@@ -5,14 +5,14 @@
 #include <new>
 
 #include "core/base/nomem.h"
-#include "core/engine/maintenance/index_marks.h"
-#include "core/engine/maintenance/list_build.h"
-#include "core/engine/maintenance/partition_build.h"
 #include "core/engine/maintenance/recall_check.h"
 
 namespace grape::engine::maintenance {
 
 using base::Status;
+using index::upkeep::Cleaning;
+using index::upkeep::kUnindexedPercentBusy;
+using index::upkeep::kUnindexedPercentIdle;
 
 namespace {
 
@@ -27,9 +27,8 @@ void look_for_damage(const snapshot::CollectionState& collection) {
     const std::shared_ptr<const snapshot::ShardState> shard = collection.shard->loaded();
     if (shard == nullptr) return;
     for (const snapshot::VectorSegments& segments : shard->vectors) {
-        if (segments.graph) static_cast<void>(segments.graph->segment->verify_file());
-        if (segments.partitions) static_cast<void>(segments.partitions->index->verify_file());
-        for (const auto& part : segments.lists.parts()) static_cast<void>(part.file->verify());
+        for (const index::dense::IndexFile& file : segments.files())
+            static_cast<void>(file.verify());
     }
 }
 
@@ -38,8 +37,7 @@ bool has_leftovers(const snapshot::Services& services, uint32_t collection) {
     const std::shared_ptr<const snapshot::Snapshot> snapshot = services.snapshots.current();
     const snapshot::CollectionState* const found = snapshot->state().collections.find(collection);
     const auto shard = found == nullptr ? nullptr : found->shard->loaded();
-    const auto has_draft = [](const auto& segments) { return segments.draft != nullptr; };
-    return shard != nullptr && (std::ranges::any_of(shard->vectors, has_draft) ||
+    return shard != nullptr && (std::ranges::any_of(shard->vectors, index::upkeep::has_draft) ||
                                 has_obsolete_index(services.sizes, *found->collection, *shard));
 }
 
@@ -160,7 +158,7 @@ void GraphWorker::run_task(const Task& task) {
                  const auto is_awaited = [this] { return optimizing_ != 0; };
                  const auto is_next = [&] { return optimized_ == task.collection; };
                  GRAPE_TRY(check_recall(services_, task.collection, stop));
-                 return update({task.collection, 0, is_awaited, is_next}, percent, stop);
+                 return update(task.collection, {stop, is_awaited, is_next}, percent);
              }));
 }
 
@@ -237,48 +235,36 @@ Status GraphWorker::wait_for_other_build(const std::function<bool()>& stop) {
     return {};
 }
 
-// Builds the graphs and partitions of the collection that are due.
-Status GraphWorker::update(GraphPlan plan, uint64_t percent, const std::function<bool()>& stop) {
-    const uint32_t collection = plan.collection;
-    GRAPE_TRY(wait_for_other_build(stop));
+// Builds the indexes of the collection that are due.
+Status GraphWorker::update(uint32_t collection, const index::upkeep::Pace& pace, uint64_t percent) {
+    GRAPE_TRY(wait_for_other_build(pace.stop));
     const base::MutexLock build(build_mutex_);
-    std::vector<uint32_t> due, all;
+    std::vector<uint32_t> all;
     counts_.collection = collection;
-    plan.on_saved = [this] { delay_.note_progress(); };
-    bool in_files = false, cleans = percent == 0, may_begin = true;
+    bool cleans = percent == 0, may_begin = true;
     {
         const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
         const snapshot::CollectionState* found = snapshot->state().collections.find(collection);
         const auto shard = found == nullptr ? nullptr : found->shard->loaded();
         if (shard == nullptr) return {};
-        for (uint32_t vector = 0; vector < shard->vectors.size(); ++vector) {
-            const IndexChoice choice{services_.sizes, *found->collection, *shard, vector};
-            if (choice.is_graph_due(percent)) due.push_back(found->collection->vector(vector).id);
-        }
         if (percent != 0 && is_index_due(services_.sizes, *found->collection, *shard, percent))
             may_begin = delay_.try_start(shard->rows.live());
         all = found->collection->vector_ids();
-        in_files = shard->unflushed_bytes == 0;
         cleans = cleans || has_obsolete_index(services_.sizes, *found->collection, *shard);
     }
     if (cleans) GRAPE_TRY(clean(collection, percent == 0 ? Cleaning::erases : Cleaning::obsolete));
     if (!may_begin) return Status::make_cancelled("graph build: delayed");
-    // Flush first, because a graph contains only vectors in files.
-    if (!due.empty() && !in_files) GRAPE_TRY(background_.flush_collection(collection));
+    const auto flush = [this, collection] { return background_.flush_collection(collection); };
+    const auto on_saved = [this] { delay_.note_progress(); };
     Status refused;
-    // After Code::nomem, continue: the next index may need less memory.
-    const auto for_each = [&](std::span<const uint32_t> ids, const auto& update_one) -> Status {
-        for (const uint32_t vector_id : ids) {
-            plan.vector_id = vector_id;
-            Status built = update_one();
-            if (!built.ok() && built.code() != base::Code::nomem) return built;
-            if (refused.ok()) refused = std::move(built);
-        }
-        return {};
-    };
-    GRAPE_TRY(for_each(due, [&] { return update_graph(plan, percent, stop); }));
-    GRAPE_TRY(for_each(all, [&] { return update_partitions(plan, percent, !refused.ok(), stop); }));
-    GRAPE_TRY(for_each(all, [&] { return update_lists(plan, percent, stop); }));
+    for (const uint32_t vector_id : all) {
+        IndexHost host(services_, commit_queue_, counts_,
+                       {collection, vector_id, pace, flush, on_saved});
+        Status built = index::upkeep::update(host, percent);
+        // After Code::nomem, continue: the next vector may need less memory.
+        if (!built.ok() && built.code() != base::Code::nomem) return built;
+        if (refused.ok()) refused = std::move(built);
+    }
     if (percent == 0 && has_leftovers(services_, collection))
         GRAPE_TRY(clean(collection, Cleaning::drafts));
     return refused;
@@ -287,49 +273,6 @@ Status GraphWorker::update(GraphPlan plan, uint64_t percent, const std::function
 Status GraphWorker::clean(uint32_t collection, Cleaning cleaning) {
     const WorkTurn turn(background_.work_mutex());
     return delete_unused_indexes(services_, commit_queue_, collection, cleaning);
-}
-
-Status GraphWorker::update_lists(const GraphPlan& plan, uint64_t percent,
-                                 const std::function<bool()>& stop) {
-    bool flushes = false;
-    {
-        GRAPE_ASSIGN(const CurrentVector now, plan.current(services_));
-        if (now.shard == nullptr || !now.choice(services_.sizes).are_lists_due(percent)) return {};
-        if (const auto* const tenants = now.collection->tenant_field()) {
-            // A flush also completes the payload index.
-            const auto* const field = now.shard->field(tenants->number);
-            flushes = now.shard->checkpoint != now.shard->version.number ||
-                      (field != nullptr && (field->covered_after != 0 || field->is_damaged()));
-        }
-    }
-    if (flushes) GRAPE_TRY(background_.flush_collection(plan.collection));
-    return build_lists(services_, commit_queue_, plan, percent == 0, stop, counts_);
-}
-
-// The vectors may have outgrown graphs during the flush.
-Status GraphWorker::update_graph(const GraphPlan& plan, uint64_t percent,
-                                 const std::function<bool()>& stop) {
-    {
-        GRAPE_ASSIGN(const CurrentVector now, plan.current(services_));
-        if (now.shard == nullptr || !now.choice(services_.sizes).is_graph_due(percent)) return {};
-    }
-    return build_graph(services_, commit_queue_, plan, stop, counts_);
-}
-
-// If a graph is due, its build makes the partitions that searches need.
-Status GraphWorker::update_partitions(const GraphPlan& plan, uint64_t percent, bool graph_failed,
-                                      const std::function<bool()>& stop) {
-    bool flushes = false;
-    {
-        GRAPE_ASSIGN(const CurrentVector now, plan.current(services_));
-        if (now.shard == nullptr) return {};
-        const IndexChoice choice = now.choice(services_.sizes);
-        if (!choice.are_partitions_due(percent)) return {};
-        if (!graph_failed && percent != 0 && choice.is_graph_due(percent)) return {};
-        flushes = now.shard->unflushed_bytes != 0 && choice.has_only_partitions();
-    }
-    if (flushes) GRAPE_TRY(background_.flush_collection(plan.collection));
-    return build_partitions(services_, commit_queue_, plan, percent == 0, stop, &counts_);
 }
 
 Status GraphWorker::optimize(std::optional<uint32_t> only, const std::function<bool()>& stop) {
@@ -347,7 +290,7 @@ Status GraphWorker::optimize(std::optional<uint32_t> only, const std::function<b
     });
     for (const uint32_t number : all) {
         optimized_ = number;
-        const Status updated = update({number, 0, [] { return true; }}, 0, stop);
+        const Status updated = update(number, {stop, [] { return true; }}, 0);
         // Not an error: vectors without a graph are scanned. The other collections still get their
         // graphs.
         if (updated.code() == base::Code::nomem) {

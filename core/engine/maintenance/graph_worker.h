@@ -1,4 +1,4 @@
-// GraphWorker: builds graphs and partitions in the background, one at a time, on a thread of its
+// GraphWorker: builds the indexes of vectors in the background, one at a time, on a thread of its
 // own, so that flushes do not wait for a build. The thread starts when the first graph is due.
 //
 // Thread-safe. Lock order: `build_mutex_` (held during a build), then Background::work_mutex(). No
@@ -11,7 +11,7 @@
 #include "core/base/thread.h"
 #include "core/engine/maintenance/background.h"
 #include "core/engine/maintenance/build_delay.h"
-#include "core/engine/maintenance/graph_build.h"
+#include "core/engine/maintenance/index_host.h"
 #include "core/engine/maintenance/unused_indexes.h"
 
 namespace grape::engine::maintenance {
@@ -48,7 +48,7 @@ class GraphWorker final : public commit::CommitObserver {
     // ones and removes deleted nodes. `only`: indexes this collection alone.
     base::Status optimize(std::optional<uint32_t> only, const std::function<bool()>& stop)
         GRAPE_EXCLUDES(mutex_) GRAPE_EXCLUDES(build_mutex_);
-    const GraphCounts& counts() const { return counts_; }
+    const index::upkeep::Progress& counts() const { return counts_; }
 
   private:
     struct Waiting {
@@ -71,22 +71,16 @@ class GraphWorker final : public commit::CommitObserver {
     std::chrono::microseconds time_to_next_task() const GRAPE_REQUIRES(mutex_);
     base::Status wait_for_other_build(const std::function<bool()>& stop) GRAPE_EXCLUDES(mutex_);
     void end_task(const Task& task, const base::Status& outcome) GRAPE_EXCLUDES(mutex_);
-    base::Status update(GraphPlan plan, uint64_t percent, const std::function<bool()>& stop)
+    base::Status update(uint32_t collection, const index::upkeep::Pace& pace, uint64_t percent)
         GRAPE_EXCLUDES(build_mutex_);
-    base::Status update_graph(const GraphPlan& plan, uint64_t percent,
-                              const std::function<bool()>& stop);
-    base::Status update_partitions(const GraphPlan& plan, uint64_t percent, bool graph_failed,
-                                   const std::function<bool()>& stop);
-    base::Status update_lists(const GraphPlan& plan, uint64_t percent,
-                              const std::function<bool()>& stop);
-    base::Status clean(uint32_t collection, Cleaning cleaning);
+    base::Status clean(uint32_t collection, index::upkeep::Cleaning cleaning);
     void note_failure(uint32_t collection, const base::Status& failure) const;
 
     snapshot::Services& services_;
     commit::CommitQueue& commit_queue_;
     Background& background_;
     BuildDelay delay_;
-    GraphCounts counts_;
+    index::upkeep::Progress counts_;
     base::Thread thread_;
     base::Mutex build_mutex_;              // locked before mutex_
     std::atomic<uint32_t> optimizing_{0};  // running calls; no background build starts meanwhile

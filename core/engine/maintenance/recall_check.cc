@@ -35,7 +35,7 @@ base::Status check_recall(const snapshot::Services& services, uint32_t collectio
                                         index::StopToken(source));
     for (uint32_t vector = 0; vector < state->vectors.size(); ++vector) {
         query::SearchSpace space = read::search_space(shard, vector);
-        space.is_searched = nullptr;
+        space.is_check = true;
         space.clock = services.clock;
         query::watch::RecallWatch& watch = *state->vectors[vector].watch;
         GRAPE_ASSIGN(const bool misses, watch.check(space));

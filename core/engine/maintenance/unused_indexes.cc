@@ -2,8 +2,6 @@
 
 #include <set>
 
-#include "core/engine/maintenance/graph_choice.h"
-
 namespace grape::engine::maintenance {
 
 using base::Status;
@@ -45,19 +43,14 @@ Status remove_unused_records(commit::StagedCommit& staged, const commit::StagedS
 }  // namespace
 
 Status delete_unused_indexes(snapshot::Services& services, commit::CommitQueue& commit_queue,
-                             uint32_t collection, Cleaning cleaning) {
+                             uint32_t collection, index::upkeep::Cleaning cleaning) {
     std::set<uint64_t> files;
     const auto clean = [&](commit::StagedCommit& staged, commit::StagedShard& shard) {
         files.clear();
         for (uint32_t vector = 0; vector < shard.state->vectors.size(); ++vector) {
-            const IndexChoice choice{services.sizes, *shard.collection, *shard.state, vector};
-            snapshot::VectorSegments& segments = shard.state->vectors[vector];
-            if (choice.is_graph_obsolete(cleaning != Cleaning::obsolete)) segments.delete_graph();
-            if (choice.are_partitions_obsolete()) segments.delete_partitions();
-            if (choice.are_lists_obsolete()) segments.lists = {};
-            segments.lists.remove_unused();
-            segments.has_old_records = false;
-            if (cleaning == Cleaning::drafts || choice.is_draft_obsolete()) segments.draft.reset();
+            index::upkeep::drop_obsolete(services.sizes,
+                                         shard.state->index_state(*shard.collection, vector),
+                                         shard.state->vectors[vector], cleaning);
         }
         return remove_unused_records(staged, shard, files);
     };

@@ -4,7 +4,7 @@
 #include "core/engine/read/search_points.h"
 #include "core/engine/read/shard_reader.h"
 #include "core/query/explain_filter.h"
-#include "core/query/multi_search.h"
+#include "core/query/nearest_search.h"
 
 namespace grape::engine::read {
 
@@ -27,15 +27,9 @@ base::Status explain_search(const ShardReader& reader, const request::ExplainQue
     plan.effort = effort_of(request.params);
     plan.filter = filter;
     const query::SearchSpace space = search_space(reader.shard(), number);
-    if (kind == vector::VectorKind::multi) {
-        out.recall = query::multi_recall(space, plan);
-        out.search = out.recall ? "partitions" : "scan";
-        return {};
-    }
-    const query::SearchWay way = query::way_of(space, plan);
-    out.search = query::way_name(way);
-    if (space.graph != nullptr || space.partitions != nullptr || space.lists != nullptr)
-        out.recall = query::expected_recall(space, plan);
+    const index::dense::Way way = query::way_of(space, plan);
+    out.search = way.name;
+    out.recall = way.recall;
     return {};
 }
 

@@ -6,7 +6,6 @@
 #include "core/engine/read/reply_points.h"
 #include "core/engine/read/search_threads.h"
 #include "core/query/example_search.h"
-#include "core/query/multi_search.h"
 #include "core/query/watch/recall_watch.h"
 
 namespace grape::engine::read {
@@ -37,12 +36,7 @@ bool make_exact_like_first_page(const query::StageSource& source, uint64_t limit
     const query::Nearest first{order->example.elements, limit + stage.excluded.size(),
                                stage.score_threshold, stage.filter, order->effort};
     const query::SearchSpace space = source.space(order->field.number);
-    if (order->field.shape.kind == vector::VectorKind::multi) {
-        order->effort.exact = !query::multi_recall(space, first);
-    } else {
-        const query::SearchWay way = query::way_of(space, first);
-        order->effort.exact = way == query::SearchWay::scan || way == query::SearchWay::rows;
-    }
+    order->effort.exact = query::way_of(space, first).is_exact;
     return order->effort.exact;
 }
 
@@ -188,21 +182,12 @@ Status check_batch_results(const ReadView& view, std::span<const request::QueryP
 
 query::SearchSpace search_space(const snapshot::ShardSnapshot& shard, uint32_t number) {
     const snapshot::VectorSegments& segments = shard.state().vectors[number];
-    query::SearchSpace space{shard, number, segments.all, shard.collection().flat_shape(number)};
+    query::SearchSpace space{shard, number, segments, shard.collection().flat_shape(number)};
     if (shard.published()) space.sparse = segments.sparse.get();
-    if (segments.partitions) space.partitions = segments.partitions->index.get();
-    space.is_searched = segments.is_searched.get();
+    space.is_multi = shard.collection().vector(number).kind == vector::VectorKind::multi;
     space.recall = shard.collection().recall();
+    space.is_published = shard.published();
     space.is_random_part = shard.sizes().is_random_part;
-    if (segments.graph) {
-        space.graph = segments.graph->segment.get();
-        space.deleted_nodes = &segments.graph->deleted;
-        space.scratch = segments.graph->scratch.get();
-    }
-    if (!segments.lists.empty()) space.lists = &segments.lists;
-    // Do not use cached quantised vectors inside a transaction: it may overwrite vectors in its
-    // own in-memory segment, and the cache would then be wrong.
-    if (shard.published()) space.unindexed = segments.codes.get();
     return space;
 }
 
@@ -216,7 +201,7 @@ query::StageSource stage_source(const snapshot::Services& services,
                       : services.on_damaged_graph)(shard.collection().number());
         };
         const snapshot::VectorSegments& segments = shard.state().vectors[number];
-        if (services.on_check_due && shard.published() && (segments.graph || segments.partitions)) {
+        if (services.on_check_due && shard.published() && segments.has_index()) {
             space.watch = segments.watch.get();
             space.clock = services.clock;
         }

@@ -1,7 +1,7 @@
 #include "core/engine/read/search_threads.h"
 
 #include "core/engine/read/search_points.h"
-#include "core/index/graph/workers.h"
+#include "core/index/workers.h"
 
 namespace grape::engine::read {
 
@@ -26,8 +26,7 @@ query::ForEachPart on_threads(const snapshot::Services& services,
             is_stopped =
                 is_stopped || (shard.stop().is_requested_now() && !has_failed.exchange(true));
         };
-        GRAPE_TRY(
-            index::graph::Workers(std::min<size_t>(threads, parts)).run_long(parts, look, body));
+        GRAPE_TRY(index::Workers(std::min<size_t>(threads, parts)).run_long(parts, look, body));
         if (is_stopped) return shard.stop().check();
         for (const base::Status& each : failures) GRAPE_TRY(each);
         return {};

@@ -5,11 +5,38 @@
 
 #include "core/base/limits.h"
 #include "core/engine/recovery/field_loader.h"
-#include "core/engine/recovery/index_loader.h"
 #include "core/engine/recovery/payload_loader.h"
 
 namespace grape::engine::recovery {
 namespace {
+
+// The segments of `state` must have their deleted positions marked.
+void load_indexes(const snapshot::Services& services, const snapshot::Collection& collection,
+                  const ShardInputs& inputs, snapshot::ShardState& state) {
+    for (uint32_t vector = 0; vector < state.vectors.size(); ++vector) {
+        const index::dense::Settings settings = collection.index_settings(vector);
+        index::dense::StoredIndexes stored;
+        for (const auto& [key, record] : inputs.segments) {
+            if (key.index == storage::kGraphIndexBase + settings.id)
+                stored.records.push_back(record);
+        }
+        stored.version = inputs.version.number;
+        stored.rows_high = state.rows.high();
+        stored.open = [&](const storage::BlobIdentity& file) {
+            return services.files->open(file, storage::BlobKind::graph, settings.placement);
+        };
+        stored.newest = [&](const index::SegmentView& segment) {
+            for (const auto& [key, each] : inputs.segments) {
+                if (key.index == settings.id && each.segment_id == segment.data->id())
+                    return each.checkpoint;
+            }
+            return UINT64_MAX;
+        };
+        stored.warn = [&](const std::string& message) { services.warn(collection, message); };
+        stored.code_memory = &services.pinned_memory;
+        state.vectors[vector].load(settings, stored);
+    }
+}
 
 using base::Result;
 using base::Status;

@@ -262,9 +262,23 @@ index::FlatShape Collection::flat_shape(uint32_t vector) const {
     return {record.datatype, record.distance, record.size};
 }
 
-index::graph::GraphShape Collection::graph_shape(uint32_t vector) const {
+index::dense::Settings Collection::index_settings(uint32_t vector) const {
+    using Settings = index::dense::Settings;
+    static_assert(static_cast<Settings::Method>(request::VectorIndex::partitions) ==
+                  Settings::Method::partitions);
     const storage::VectorRecord& record = record_.vectors[vector];
-    return {record.id, record.datatype, record.distance, record.size};
+    const Field* const tenants = tenant_field();
+    return {record.name,
+            record.id,
+            record.kind,
+            flat_shape(vector),
+            record.placement,
+            graphs_[vector].packing,
+            static_cast<Settings::Method>(vector_index_),
+            graph_scope(vector) == GraphScope::none,
+            recall_,
+            indexing_threshold_kib_,
+            tenants != nullptr ? tenants->number : Settings::no_field};
 }
 
 request::CollectionConfig Collection::config() const {

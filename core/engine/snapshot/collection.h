@@ -10,8 +10,7 @@
 #include <vector>
 
 #include "core/engine/snapshot/result_cache.h"
-#include "core/index/flat_search.h"
-#include "core/index/graph/graph_code.h"
+#include "core/index/dense/settings.h"
 #include "core/index/vector_file.h"
 #include "core/request/messages.h"
 #include "core/request/shard_keys.h"
@@ -61,15 +60,10 @@ class Collection {
     storage::Placement side_placement() const;
     index::VectorShape vector_shape(uint32_t vector) const;
     index::FlatShape flat_shape(uint32_t vector) const;
-    index::graph::GraphShape graph_shape(uint32_t vector) const;
-    // How the codes in the vector's next graph are packed.
-    vector::codes::Packing packing(uint32_t vector) const { return graphs_[vector].packing; }
+    index::dense::Settings index_settings(uint32_t vector) const;
     GraphScope graph_scope(uint32_t vector) const { return graphs_[vector].scope; }
     // The recall that searches should reach; 0: the default.
     float recall() const { return recall_; }
-    request::VectorIndex vector_index() const { return vector_index_; }
-    // `indexing_threshold` of `optimizers_config`.
-    std::optional<uint64_t> indexing_threshold_kib() const { return indexing_threshold_kib_; }
     // Whether the vector has the cosine distance, and `stored` is or contains a zero vector.
     bool has_zero_with_cosine(uint32_t number, base::Bytes stored) const;
     // Returns null unless strict mode is enabled.

@@ -1,105 +1,11 @@
 #include "core/engine/snapshot/shard_state.h"
 
-#include "core/index/unindexed/unindexed_search.h"
 #include "core/query/watch/recall_watch.h"
 
 namespace grape::engine::snapshot {
 
-storage::SegmentRecord PartitionState::record() const {
-    const index::partition::VersionRange versions = index->facts().versions;
-    return {index->blob().identity(),
-            0,
-            index->blob().content_bytes(),
-            id,
-            index->count(),
-            versions.last,
-            versions.after,
-            index->curve().encode()};
-}
-
-storage::SegmentRecord record_of(const index::list::ListSet::Part& part) {
-    return {.blob = part.file->blob().identity(),
-            .segment_id = part.id,
-            .count = part.file->entries(),
-            .checkpoint = part.file->facts().version,
-            .role = storage::IndexRole::lists};
-}
-
 std::shared_ptr<query::watch::RecallWatch> VectorSegments::make_watch() {
     return std::make_shared<query::watch::RecallWatch>();
-}
-
-const index::SegmentView* VectorSegments::find(uint32_t segment_id) const {
-    auto* const hint = places == nullptr ? nullptr : &(*places)[segment_id % places->size()];
-    const size_t hinted = hint == nullptr ? 0 : hint->load(std::memory_order_relaxed);
-    if (hinted < all.size() && all[hinted].data->id() == segment_id) return &all[hinted];
-    for (size_t i = 0; i < all.size(); ++i) {
-        if (all[i].data->id() != segment_id) continue;
-        if (hint != nullptr) hint->store(static_cast<uint8_t>(i), std::memory_order_relaxed);
-        return &all[i];
-    }
-    return nullptr;
-}
-
-uint64_t VectorSegments::current() const {
-    uint64_t count = 0;
-    for (const index::SegmentView& segment : all) count += segment.current();
-    return count;
-}
-
-uint64_t VectorSegments::unindexed() const {
-    uint64_t count = 0;
-    for (const index::SegmentView& segment : all) count += segment.unindexed();
-    return count;
-}
-
-uint64_t VectorSegments::partitioned() const {
-    uint64_t count = 0;
-    for (const index::SegmentView& segment : all) count += segment.current_partitioned();
-    return count;
-}
-
-uint64_t VectorSegments::outdated_entries() const {
-    const uint64_t entries = partitions ? partitions->index->count() : 0;
-    return entries - std::min(entries, partitioned());
-}
-
-std::vector<storage::SegmentRecord> VectorSegments::index_records() const {
-    std::vector<storage::SegmentRecord> out;
-    if (graph) out.push_back(graph->record());
-    if (partitions) out.push_back(partitions->record());
-    for (const index::list::ListSet::Part& part : lists.parts()) out.push_back(record_of(part));
-    if (draft != nullptr) out.push_back(*draft);
-    return out;
-}
-
-bool VectorSegments::uses(const storage::SegmentRecord& record) const {
-    const uint32_t id = record.segment_id;
-    return (graph && graph->id == id) || (partitions && partitions->id == id) ||
-           std::ranges::count(lists.parts(), id, &index::list::ListSet::Part::id) != 0 ||
-           (draft != nullptr && draft->segment_id == id);
-}
-
-void VectorSegments::delete_graph() {
-    graph.reset();
-    for (index::SegmentView& segment : all) {
-        segment.indexed = {};
-        segment.deleted_indexed = 0;
-    }
-    codes = partitions && codes != nullptr ? codes->renewed() : nullptr;
-}
-
-void VectorSegments::delete_partitions() {
-    partitions.reset();
-    for (index::SegmentView& segment : all) {
-        segment.partitioned = {};
-        segment.deleted_partitioned = 0;
-    }
-    codes = graph && codes != nullptr ? codes->renewed() : nullptr;
-}
-
-index::SegmentView* VectorSegments::find(uint32_t segment_id) {
-    return const_cast<index::SegmentView*>(std::as_const(*this).find(segment_id));
 }
 
 uint64_t ShardState::live_vector_bytes() const {
@@ -135,11 +41,7 @@ size_t ShardState::heap_bytes() const {
     for (const VectorSegments& each : vectors) {
         for (const index::SegmentView& segment : each.all)
             bytes += segment.data->heap_bytes(segment.length);
-        bytes += each.sparse->heap_bytes();
-        if (each.graph) bytes += each.graph->scratch->heap_bytes();
-        if (each.partitions) bytes += each.partitions->index->heap_bytes();
-        bytes += each.lists.heap_bytes();
-        if (each.codes != nullptr) bytes += each.codes->heap_bytes();
+        bytes += each.sparse->heap_bytes() + each.index_heap_bytes();
     }
     return bytes;
 }
@@ -187,26 +89,7 @@ void ShardState::mark_deleted(uint32_t vector, Location location, uint64_t write
     if (location.none()) return;
     index::SegmentView* segment = vectors[vector].find(location.segment);
     GRAPE_DCHECK(segment != nullptr && location.position < segment->length);
-    if (segment == nullptr || !segment->mark_deleted(location.position, writer)) return;
-    if (segment->indexed.test(location.position))
-        mark_node_deleted(vectors[vector], *segment, location.position, writer);
-    index::list::ListSet& lists = vectors[vector].lists;
-    if (!lists.mark_deleted(*segment, location.position, writer).ok()) lists = {};
-}
-
-// If the node cannot be found, for example because its file is unreadable, drops the whole graph:
-// it would otherwise keep returning the deleted vector.
-void ShardState::mark_node_deleted(VectorSegments& segments, const index::SegmentView& segment,
-                                   uint32_t position, uint64_t writer) {
-    uint32_t row = 0;
-    const bool read = segment.data->rows(position, std::span(&row, 1)).ok();
-    const base::Result<uint32_t> node =
-        read ? segments.graph->segment->find(row) : base::Result<uint32_t>(index::graph::kNoNode);
-    if (node.ok() && *node != index::graph::kNoNode) {
-        segments.graph->deleted.set(*node, writer);
-    } else {
-        segments.delete_graph();
-    }
+    if (segment != nullptr) vectors[vector].mark_deleted(*segment, location.position, writer);
 }
 
 const FieldSegments* ShardState::field(uint32_t number) const {

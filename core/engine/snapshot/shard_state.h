@@ -4,8 +4,6 @@
 // Immutable once it is part of a snapshot. Before that, not thread-safe.
 #pragma once
 
-#include <array>
-#include <atomic>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -13,20 +11,14 @@
 
 #include "core/engine/snapshot/collection.h"
 #include "core/engine/snapshot/field_segments.h"
-#include "core/engine/snapshot/graph_state.h"
 #include "core/engine/snapshot/payload_state.h"
 #include "core/engine/snapshot/row_file.h"
 #include "core/engine/snapshot/row_hints.h"
 #include "core/engine/snapshot/row_set_cache.h"
 #include "core/engine/snapshot/row_table.h"
-#include "core/index/list/list_set.h"
-#include "core/index/partition/partition_index.h"
 #include "core/index/sparse/segment_indexes.h"
+#include "core/index/upkeep/upkeep.h"
 #include "core/index/vector_memory_segment.h"
-
-namespace grape::index::unindexed {
-class UnindexedVectors;
-}
 
 namespace grape::query::watch {
 class RecallWatch;
@@ -34,67 +26,21 @@ class RecallWatch;
 
 namespace grape::engine::snapshot {
 
-struct PartitionState {
-    std::shared_ptr<const index::partition::PartitionIndex> index;
-    uint32_t id = 0;  // segment id in its record
-
-    storage::SegmentRecord record() const;
-    // Graphs and partitions have records under the same index number.
-    static bool owns(const storage::SegmentRecord& record) { return record.checkpoint != 0; }
-};
-
-storage::SegmentRecord record_of(const index::list::ListSet::Part& part);
-
 // The segments of one named vector, in any order, except that an in-memory segment that still
 // accepts vectors comes last.
-struct VectorSegments {
-    std::vector<index::SegmentView> all;
+struct VectorSegments : index::dense::IndexedVectors {
     bool last_is_open = false;  // whether the last segment accepts new vectors
-    std::optional<GraphState> graph;
-    std::optional<PartitionState> partitions;
-    index::list::ListSet lists;
-    bool has_old_records = false;  // the store has an index in a format that is not read any more
-    // The record of an unfinished graph, or of unfinished partitions that will replace the graph.
-    // The next build continues from it. May be null.
-    std::shared_ptr<const storage::SegmentRecord> draft;
-    // The codes of the other dense vectors; null without a graph and partitions.
-    std::shared_ptr<index::unindexed::UnindexedVectors> codes;
-    // Whether there was an approximate search since the last build. A bulk load without searches
-    // needs neither codes nor partitions. Shared by all snapshots of the shard.
-    std::shared_ptr<std::atomic<bool>> is_searched = std::make_shared<std::atomic<bool>>(false);
     // Shared by all snapshots of the shard.
     std::shared_ptr<query::watch::RecallWatch> watch = make_watch();
     static std::shared_ptr<query::watch::RecallWatch> make_watch();
     // Sparse vectors only. Shared by all snapshots of the shard.
     std::shared_ptr<index::sparse::SegmentIndexes> sparse =
         std::make_shared<index::sparse::SegmentIndexes>();
-    // Where find() last saw an id in `all`. Only a hint, which all snapshots share.
-    using Places = std::array<std::atomic<uint8_t>, 1024>;
-    std::shared_ptr<Places> places;
 
-    const index::SegmentView* find(uint32_t segment_id) const;
-    index::SegmentView* find(uint32_t segment_id);
     // Inserts a segment before the open in-memory segment.
     void add_file(index::SegmentView segment) {
-        constexpr size_t kFewSegments = 4;
-        if (places == nullptr && all.size() >= kFewSegments) places = std::make_shared<Places>();
-        all.insert(all.end() - (last_is_open ? 1 : 0), std::move(segment));
+        insert(all.size() - (last_is_open ? 1 : 0), std::move(segment));
     }
-    // Returns the number of vectors that are not deleted.
-    uint64_t current() const;
-    // Returns the number of vectors that are neither deleted nor in the graph.
-    uint64_t unindexed() const;
-    // Returns the number of current vectors in the partitions.
-    uint64_t partitioned() const;
-    // Returns the number of entries in the partitions whose vectors are gone, or in the graph.
-    uint64_t outdated_entries() const;
-    // The records of its indexes and its draft. They have the index number of the graph.
-    std::vector<storage::SegmentRecord> index_records() const;
-    // Whether it has an index or a draft with the id of this record.
-    bool uses(const storage::SegmentRecord& record) const;
-    // Remove an index. Searches then scan its vectors.
-    void delete_graph();
-    void delete_partitions();
 };
 
 // A vector log file that the shard still needs: commits from `first_commit` to `last_commit` wrote
@@ -152,8 +98,10 @@ struct ShardState {
                                                 index::VectorEntry entry, uint32_t size_bytes);
     // Marks the vector at a location as deleted, in its segment and in the indexes.
     void mark_deleted(uint32_t vector, Location location, uint64_t writer);
-    static void mark_node_deleted(VectorSegments& segments, const index::SegmentView& segment,
-                                  uint32_t position, uint64_t writer);
+    index::upkeep::State index_state(const Collection& collection, uint32_t vector) const {
+        return {collection.index_settings(vector), &vectors[vector], rows.high(), version.number,
+                checkpoint};
+    }
     // Returns the index of a payload field, or null.
     const FieldSegments* field(uint32_t number) const;
     FieldSegments* field(uint32_t number);

@@ -6,10 +6,11 @@
 #include <cstdint>
 
 #include "core/base/limits.h"
+#include "core/index/dense/settings.h"
 
 namespace grape::engine::snapshot {
 
-struct Sizes {
+struct Sizes : index::dense::Sizes {
     uint64_t pending_bytes_max = 64u << 10;   // smaller commits do not use the vector log
     uint64_t flush_vector_bytes = 32u << 20;  // vectors in memory that trigger a flush
     uint64_t flush_row_bytes = 32u << 20;     // changed rows in memory that trigger a flush
@@ -29,28 +30,17 @@ struct Sizes {
     uint64_t garbage_rows_min = 256u << 10;  // with less garbage, writers never wait
     uint64_t dead_rows_min = 4096;           // fewer deleted rows are not collected for reuse
     uint64_t log_files_max = 4;              // with more, shards in the oldest file are flushed
-    uint64_t removed_bytes_min = 256u << 10;    // with less deleted, the store is not compacted
-    uint64_t erase_wait_ms = 10'000;            // how long `erase_deleted` waits for old snapshots
-    uint64_t graph_vectors_min = 10'000;        // fewer vectors are scanned, without a graph
-    uint64_t neighbour_codes_max = UINT64_MAX;  // bytes of a graph; larger ones have no such codes
-    uint64_t partition_vectors_min = 16'384;    // fewer new vectors are not added to partitions
-    uint64_t draft_nodes_min = 65'536;          // a build with fewer new links saves no draft
-    // If a graph needs more bytes, or its build more memory, partitions take its place.
-    uint64_t graph_bytes_max = UINT64_MAX, graph_build_bytes_max = UINT64_MAX;
-    uint64_t partition_build_bytes_max = 1u << 30;
-    uint64_t cache_bytes = 32u << 20;  // for blocks of files with the placement `cold`
-    uint64_t lent_bytes_max = 0;       // that cache also gets this much, less all reservations
-    uint64_t vector_files_max = 96;    // of one named vector; with more, some are joined
+    uint64_t removed_bytes_min = 256u << 10;  // with less deleted, the store is not compacted
+    uint64_t erase_wait_ms = 10'000;          // how long `erase_deleted` waits for old snapshots
+    uint64_t cache_bytes = 32u << 20;         // for blocks of files with the placement `cold`
+    uint64_t lent_bytes_max = 0;     // that cache also gets this much, less all reservations
+    uint64_t vector_files_max = 96;  // of one named vector; with more, some are joined
     uint64_t transaction_bytes_max = base::limits::transaction_bytes_max;
     uint64_t transactions_max = base::limits::transactions_max;
     uint64_t compared_commits_max = 65'536;  // commits kept to detect transaction conflicts
     uint64_t reply_bytes_max = base::limits::reply_bytes_max;
     uint64_t rewritten_bytes_max = base::limits::rewritten_bytes_max;
     uint64_t automatic_reads_min = 5000;  // payload reads by a filter that justify an index
-    // For a replica: the factor by which that and `graph_vectors_min` were lowered, and whether it
-    // has a small random part of its collection.
-    uint64_t shard_divisor = 1;
-    bool is_random_part = false;
 };
 
 }  // namespace grape::engine::snapshot

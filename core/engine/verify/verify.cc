@@ -7,7 +7,6 @@
 #include "core/base/checksum.h"
 #include "core/base/nomem.h"
 #include "core/engine/verify/verify_fields.h"
-#include "core/engine/verify/verify_graphs.h"
 #include "core/index/sparse/segment_indexes.h"
 #include "storage/blobs/blob_format.h"
 
@@ -234,18 +233,16 @@ void Verifier::verify_segments(const snapshot::Collection& collection,
     const std::string where = base::cat("collection '", collection.name(), "'");
     std::set<uint64_t> verified_files;
     for (uint32_t vector = 0; vector < shard.vectors.size(); ++vector) {
-        const Status graph = verify_graph(shard.vectors[vector], shard.rows.high(), out_);
-        check(graph,
-              base::cat(where, ": the graph of vector '", collection.vector(vector).name, "'"));
-        const Status partitions = verify_partitions(shard.vectors[vector], shard.rows.high(), out_);
-        check(partitions, base::cat(where, ": the partitions of vector '",
-                                    collection.vector(vector).name, "'"));
-        const Status lists = verify_lists(shard.vectors[vector], out_);
-        check(lists,
-              base::cat(where, ": the lists of vector '", collection.vector(vector).name, "'"));
-        if (!graph.ok() || !partitions.ok() || !lists.ok()) {
-            services_.on_damaged_graph(collection.number());
+        for (const index::dense::IndexFile& file : shard.vectors[vector].files()) {
+            ++out_.files;
+            out_.pages += file.record.blob.size_bytes / storage::blobs::kBlobPageBytes;
         }
+        const auto report = [&](std::string_view index, const Status& outcome) {
+            check(outcome, base::cat(where, ": ", index, " of vector '",
+                                     collection.vector(vector).name, "'"));
+            if (!outcome.ok()) services_.on_damaged_graph(collection.number());
+        };
+        shard.vectors[vector].verify(shard.rows.high(), report);
         for (const index::SegmentView& segment : shard.vectors[vector].all) {
             if (stop_.is_requested()) return;
             std::vector<uint32_t> rows(segment.length);

@@ -58,7 +58,7 @@ Result<std::set<uint64_t>> remove_records(commit::StagedCommit& staged, storage:
     const uint32_t graph_index = storage::kGraphIndexBase + id;
     std::set<uint64_t> files;
     GRAPE_TRY(commit::remove_segment_records(staged, shard, graph_index, &files));
-    for (const storage::SegmentRecord& record : segments.index_records()) {
+    for (const storage::SegmentRecord& record : segments.records()) {
         files.insert(record.blob.file_number);
         staged.batch().remove(storage::segment_key(shard, graph_index, record.segment_id));
     }

@@ -16,7 +16,7 @@
 #include "core/index/graph/neighbour_codes.h"
 #include "core/index/graph/scale_training.h"
 #include "core/index/graph/tuning.h"
-#include "core/index/graph/workers.h"
+#include "core/index/workers.h"
 
 namespace grape::index::graph {
 

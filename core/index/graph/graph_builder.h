@@ -20,7 +20,6 @@
 namespace grape::index::graph {
 
 class GraphSegment;
-class Workers;
 struct LinkScratch;
 
 struct GraphBuildOptions {

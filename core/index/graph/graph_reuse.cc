@@ -6,7 +6,7 @@
 
 #include "core/index/graph/graph_segment.h"
 #include "core/index/graph/link_choice.h"
-#include "core/index/graph/workers.h"
+#include "core/index/workers.h"
 
 namespace grape::index::graph {
 namespace {

@@ -17,11 +17,10 @@
 #include "core/base/result.h"
 #include "core/index/graph/graph_blocks.h"
 #include "core/index/graph/graph_code.h"
+#include "core/index/workers.h"
 #include "core/vector/codes/neighbours.h"
 
 namespace grape::index::graph {
-
-class Workers;
 
 class Projection {
   public:

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/index/graph/projection.h"
-#include "core/index/graph/workers.h"
+#include "core/index/workers.h"
 #include "core/vector/codes/packing.h"
 #include "core/vector/codes/rotation.h"
 #include "core/vector/distance.h"

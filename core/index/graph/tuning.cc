@@ -6,7 +6,7 @@
 #include "core/index/graph/block_encoder.h"
 #include "core/index/graph/neighbour_search.h"
 #include "core/index/graph/query_sample.h"
-#include "core/index/graph/workers.h"
+#include "core/index/workers.h"
 
 namespace grape::index::graph {
 namespace {

@@ -36,7 +36,7 @@ class ListBuilder {
     const partition::PartitionOptions options_;
     const uint32_t tenant_rows_min_;
     ListWriter writer_;
-    graph::Workers workers_;
+    Workers workers_;
     std::vector<uint32_t> waiting_;  // rows of small tenants
     uint64_t done_ = 0;
 };

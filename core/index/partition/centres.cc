@@ -27,7 +27,7 @@ uint64_t points_max(uint32_t centres) {
 
 class Trainer {
   public:
-    Trainer(const Space& space, const ReadPoint& read, graph::Workers& workers,
+    Trainer(const Space& space, const ReadPoint& read, Workers& workers,
             const std::function<bool()>& stop)
         : space_(space), dim_(space.dim()), read_(read), workers_(workers), stop_(stop) {}
 
@@ -44,7 +44,7 @@ class Trainer {
     const Space& space_;
     const size_t dim_;
     const ReadPoint& read_;
-    graph::Workers& workers_;
+    Workers& workers_;
     const std::function<bool()>& stop_;
     std::vector<float> points_;
 };
@@ -138,7 +138,7 @@ Result<std::vector<float>> mean_of(const Space& space, const VectorSegment& data
 }
 
 Result<Centres> find_centres(const Space& space, uint32_t wanted, uint32_t sample_size,
-                             const ReadPoint& read, graph::Workers& workers,
+                             const ReadPoint& read, Workers& workers,
                              const std::function<bool()>& stop, uint32_t groups_max) {
     const size_t dim = space.dim();
     const auto at_once = static_cast<size_t>(points_max(wanted));

@@ -6,8 +6,8 @@
 // Centres is immutable once it is made. An Assigner belongs to one thread.
 #pragma once
 
-#include "core/index/graph/workers.h"
 #include "core/index/partition/list_scanner.h"
+#include "core/index/workers.h"
 
 namespace grape::index::partition {
 
@@ -23,7 +23,7 @@ using ReadPoint = std::function<base::Status(uint32_t index, Point& out)>;
 inline constexpr uint32_t kSamplePerCentre = 32;
 // Makes about `wanted` centres, but at least one. Returns Code::cancelled if `stop` returns true.
 base::Result<Centres> find_centres(const Space& space, uint32_t wanted, uint32_t sample_size,
-                                   const ReadPoint& read, graph::Workers& workers,
+                                   const ReadPoint& read, Workers& workers,
                                    const std::function<bool()>& stop,
                                    uint32_t groups_max = UINT32_MAX);
 // How many centres to want for `count` vectors. Returns Code::nomem if even a few need more bytes.

@@ -56,7 +56,7 @@ PartitionBuilder::PartitionBuilder(std::span<const SegmentView> segments, const 
       width_(vectors_per_row(segments, space_.row_bytes())),
       base_(std::move(old)) {}
 
-graph::Workers& PartitionBuilder::workers() {
+Workers& PartitionBuilder::workers() {
     if (const uint32_t wanted = options_.threads(); wanted != threads_ || !workers_) {
         workers_.emplace(threads_ = wanted);
     }
@@ -251,7 +251,7 @@ Status PartitionBuilder::encode(uint64_t count, std::vector<uint8_t>& entries,
         const size_t first = order.size();
         order.resize(first + rows.size());
         entries.resize(order.size() * entry_bytes);
-        graph::Workers& all = workers();
+        Workers& all = workers();
         while (assigners.size() < all.count()) assigners.emplace_back(space_, centres_);
         GRAPE_TRY(all.run(rows.size(), options_.stop, [&](size_t i, size_t worker) {
             const uint64_t partition = assigners[worker].encode(

@@ -45,7 +45,7 @@ class PartitionBuilder {
     base::Result<uint64_t> count(VersionRange range) const;
     base::Result<uint64_t> entries_in(VersionRange range) const;
     base::Result<std::vector<Place>> sample(VersionRange range, uint64_t size) const;
-    graph::Workers& workers();
+    Workers& workers();
     base::Status choose_range();
     base::Result<bool> can_extend(uint64_t all) const;
     base::Result<bool> has_traces(uint64_t kept) const;
@@ -63,7 +63,7 @@ class PartitionBuilder {
     const PartitionOptions options_;
     const bool is_multi_;
     const uint64_t width_;  // the usual number of entries of a row
-    std::optional<graph::Workers> workers_;
+    std::optional<Workers> workers_;
     uint32_t threads_ = 0;
     std::shared_ptr<const PartitionIndex> base_;
     VersionRange range_, slice_;  // of all vectors, and of the last slice

@@ -43,7 +43,7 @@ class Line {
     std::vector<std::vector<Hit>> run(std::span<const Nearest> queries,
                                       Distance distance = Distance::euclid) const {
         const FlatShape shape{vector::Datatype::f32, distance, 1};
-        auto hits = run_nearest({shard, 0, segments, shape}, queries);
+        auto hits = run_nearest({shard, 0, vectors, shape}, queries);
         EXPECT_TRUE(hits.ok());
         return hits.ok() ? std::move(hits).value() : std::vector<std::vector<Hit>>();
     }
@@ -51,7 +51,8 @@ class Line {
         return run(std::span(&query, 1), distance).at(0);
     }
 
-    std::vector<SegmentView> segments;
+    index::dense::IndexedVectors vectors;
+    std::vector<SegmentView>& segments = vectors.all;
     PlainShard shard;
 };
 

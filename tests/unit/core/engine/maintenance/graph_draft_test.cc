@@ -1,11 +1,10 @@
 // Tests that builds continue from their drafts after a crash or a stop.
-#include "core/engine/maintenance/graph_draft.h"
-
 #include <gtest/gtest.h>
 
 #include "core/engine/maintenance/graph_worker.h"
-#include "core/engine/maintenance/list_build.h"
 #include "core/engine/write/write_fields.h"
+#include "core/index/dense/parts.h"
+#include "core/index/upkeep/builds.h"
 #include "tests/unit/core/engine/maintenance/graphs_fixture.h"
 #include "tests/unit/core/engine/services_fixture.h"
 
@@ -47,10 +46,10 @@ class DraftedShard : public EngineParts {
     }
     snapshot::VectorSegments segments() const { return shard()->vectors[0]; }
     void expect_only(bool has_graph) {
-        EXPECT_EQ(segments().index_records().size(), 1u);
-        EXPECT_EQ(
-            has_graph ? segments().current() - segments().unindexed() : segments().partitioned(),
-            segments().current());
+        EXPECT_EQ(segments().records().size(), 1u);
+        EXPECT_EQ(has_graph ? segments().current() - count_unindexed(segments())
+                            : count_partitioned(segments()),
+                  segments().current());
         const auto verified = verify::verify(services(), *services().snapshots.current(), {});
         EXPECT_EQ(verified->problems, std::vector<std::string>());
     }
@@ -61,7 +60,7 @@ class DraftedShard : public EngineParts {
 TEST(Drafts, a_stopped_build_links_only_the_rest_although_points_have_changed) {
     DraftedShard parts(sizes_for_drafts(8000));
     EXPECT_FALSE(parts.optimize(4000));
-    EXPECT_FALSE(parts.segments().graph);
+    EXPECT_FALSE(parts.segments().parts().graph);
     parts.reopen();
     ASSERT_TRUE(parts.run(deletion("points", 0, 600)).ok());
     ASSERT_TRUE(parts.run(pairs("points", 5900, 300)).ok());
@@ -84,19 +83,19 @@ TEST(Drafts, a_crash_loses_at_most_a_third) {
 TEST(Drafts, end_with_the_need_for_a_graph) {
     DraftedShard parts(sizes_for_drafts(8000));
     EXPECT_FALSE(parts.optimize(4000));
-    ASSERT_NE(parts.segments().draft, nullptr);
-    const uint64_t file = parts.segments().draft->blob.file_number;
+    ASSERT_NE(parts.segments().parts().draft, nullptr);
+    const uint64_t file = parts.segments().parts().draft->blob.file_number;
     ASSERT_TRUE(parts.run(deletion("points", 0, 5900)).ok());
     EXPECT_EQ(parts.optimize(), 0u);
     EXPECT_EQ(std::ranges::count(*parts.blobs->list(), file), 0);
     parts.reopen();
-    EXPECT_EQ(parts.segments().draft, nullptr);
+    EXPECT_EQ(parts.segments().parts().draft, nullptr);
 }
 
 TEST(Drafts, a_missing_one_only_costs_time) {
     DraftedShard parts(sizes_for_drafts(8000));
     EXPECT_FALSE(parts.optimize(4000));
-    ASSERT_TRUE(parts.blobs->remove(parts.segments().draft->blob.file_number).ok());
+    ASSERT_TRUE(parts.blobs->remove(parts.segments().parts().draft->blob.file_number).ok());
     EXPECT_EQ(parts.optimize(), 6000u);
     parts.expect_only(true);
 }
@@ -114,12 +113,12 @@ TEST(Drafts, partitions_continue_whether_or_not_they_replace_a_graph) {
         parts.services().sizes.graph_bytes_max = 0;
         parts.allow_files(3);
         EXPECT_FALSE(parts.optimize());
-        EXPECT_EQ(parts.segments().graph.has_value(), has_graph);
+        EXPECT_EQ(parts.segments().parts().graph.has_value(), has_graph);
         parts.reopen();
         parts.allow_files(100);
         EXPECT_EQ(parts.optimize(), 0u);
         EXPECT_EQ(parts.files, has_graph ? 4 : 3);
-        EXPECT_FALSE(parts.segments().partitions->index->facts().has_traces);
+        EXPECT_FALSE(parts.segments().parts().partitions->index->facts().has_traces);
         parts.expect_only(false);
     }
 }
@@ -152,15 +151,15 @@ TEST(Drafts, a_tenant_index_continues_unless_optimize_must_erase_points) {
         ASSERT_TRUE(parts.commit_queue->run(change).ok());
         parts.allow_files(4);
         EXPECT_FALSE(parts.optimize());
-        EXPECT_EQ(parts.segments().lists.parts().size(), 5u);  // with that from before the tenants
+        EXPECT_EQ(parts.segments().parts().lists.parts().size(),
+                  5u);  // with that from before the tenants
         parts.reopen();
         if (deletes) {
             ASSERT_TRUE(parts.run(deletion("points", 0, 1)).ok() && parts.flush().ok());
             parts.allow_files(later_files);
-            const GraphPlan plan{1, 0, [] { return false; }};
-            GraphCounts unused;
-            const Status built = build_lists(parts.services(), *parts.commit_queue, plan, false,
-                                             plan.is_awaited, unused);
+            index::upkeep::Progress unused;
+            IndexHost host(parts.services(), *parts.commit_queue, unused, {1, 0});
+            const Status built = build_lists(host, false);
             EXPECT_EQ(built.ok(), later_files == 100);
         }
         parts.allow_files(100);
@@ -168,11 +167,11 @@ TEST(Drafts, a_tenant_index_continues_unless_optimize_must_erase_points) {
         // The deletion also replaces the graph. Files from after it stay.
         EXPECT_EQ(parts.files, deletes ? 7 - std::min(later_files, 6) : 2);
         const snapshot::VectorSegments segments = parts.segments();
-        EXPECT_EQ(segments.draft, nullptr);
-        EXPECT_EQ(segments.lists.listed(), segments.current());
-        for (const auto& part : segments.lists.parts())
+        EXPECT_EQ(segments.parts().draft, nullptr);
+        EXPECT_EQ(segments.parts().lists.listed(), segments.current());
+        for (const auto& part : segments.parts().lists.parts())
             EXPECT_EQ(part.listed, part.file->entries());
-        EXPECT_TRUE(segments.lists.verify(segments.all).ok());
+        EXPECT_TRUE(segments.parts().lists.verify(segments.all).ok());
     }
 }
 

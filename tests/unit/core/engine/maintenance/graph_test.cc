@@ -1,7 +1,5 @@
 // Tests graph searches against exact ones after updates, deletes, rebuilds, reopening and damage to
 // the graph file.
-#include "core/engine/maintenance/graph_build.h"
-
 #include <thread>
 
 #include "tests/unit/core/engine/maintenance/graphs_fixture.h"

@@ -3,7 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "core/engine/maintenance/partition_build.h"
+#include "core/index/dense/parts.h"
+#include "core/index/upkeep/builds.h"
 #include "tests/support/wait_until.h"
 #include "tests/unit/core/engine/maintenance/graphs_fixture.h"
 #include "tests/unit/core/engine/services_fixture.h"
@@ -48,8 +49,8 @@ TEST(GraphWorker, an_index_that_is_registered_during_a_compaction_keeps_its_vect
     };
     const auto counts = [&] {
         const snapshot::VectorSegments segments = parts.shard()->vectors[0];
-        return std::tuple(segments.unindexed(), segments.partitioned(),
-                          segments.graph->deleted.count());
+        return std::tuple(count_unindexed(segments), count_partitioned(segments),
+                          segments.parts().graph->deleted.count());
     };
     for (int round = 0; round < 6; ++round) {
         write();
@@ -61,13 +62,11 @@ TEST(GraphWorker, an_index_that_is_registered_during_a_compaction_keeps_its_vect
         }
         parts.blobs->before_create = [&](storage::BlobKind kind) {
             if (kind != storage::BlobKind::rows) return Status();
-            const GraphPlan plan{1, 0, [] { return false; }};
-            GraphCounts unused;
+            index::upkeep::Progress unused;
+            IndexHost host(parts.services(), *parts.commit_queue, unused, {1, 0});
             write();
-            Status built = round % 3 == 0 ? build_graph(parts.services(), *parts.commit_queue, plan,
-                                                        plan.is_awaited, unused)
-                                          : build_partitions(parts.services(), *parts.commit_queue,
-                                                             plan, false, plan.is_awaited, nullptr);
+            Status built =
+                round % 3 == 0 ? build_graph(host) : build_partitions(host, false, false);
             write();
             return built;
         };
@@ -103,10 +102,11 @@ TEST(GraphWorker, an_awaited_build_gives_way_only_if_it_lacks_vectors) {
             return std::exchange(adds, false) &&
                    !parts.commit_queue->run(*parts.change_of({pairs("points", 1000, 9)})).ok();
         };
-        GraphCounts counts;
-        const Status built =
-            build_graph(parts.services(), *parts.commit_queue,
-                        {number, 0, [] { return true; }, [] { return true; }}, stop, counts);
+        index::upkeep::Progress counts;
+        const auto yes = [] { return true; };
+        IndexHost host(parts.services(), *parts.commit_queue, counts,
+                       {number, 0, {stop, yes, yes}});
+        const Status built = build_graph(host);
         EXPECT_EQ(built.code(), lacks ? base::Code::cancelled : base::Code::ok);
         EXPECT_EQ(counts.vectors_linked, lacks ? 0u : 1000u);
     }

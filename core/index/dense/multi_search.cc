@@ -1,0 +1,73 @@
+// Searches multi-vectors with their partitions (partition/token_search.h). Those that the
+// partitions lack get exact scores.
+#include "core/index/dense/planner.h"
+#include "core/index/max_sim.h"
+#include "core/index/partition/token_search.h"
+
+namespace grape::index::dense {
+namespace {
+
+using base::Status;
+
+partition::TokenEffort effort_of(const Source& source, const Query& query) {
+    // A search scores several times as many rows as it returns, and scans more partitions for a
+    // narrow filter.
+    constexpr uint64_t kRowsPerResult = 24, kRowsPerMatch = 128;
+    const std::optional<PartitionState>& partitions = source.vectors.parts().partitions;
+    if (!partitions || partitions->index->is_damaged() || query.effort.exact) return {};
+    const uint64_t rows = partitions->index->count();
+    const uint64_t matching =
+        query.filter != nullptr ? std::min(rows, query.filter->count_max()) : rows;
+    if (matching / kRowsPerResult < std::max<uint64_t>(query.limit, 10) ||
+        matching * kRowsPerMatch < rows) {
+        return {};
+    }
+    return effort_for(*partitions->index,
+                      recall_of(source, query.effort, partition::kDefaultRecall));
+}
+
+Status score_uncovered(const Source& source, const Query& query, TopK& top) {
+    const StopToken stop = source.rows.stop();
+    MaxSim max_sim(source.shape, stop);
+    for (const SegmentView& segment : source.vectors.all) {
+        if (segment.uncovered() == 0) continue;
+        const auto score = [&](uint32_t position, const VectorEntry& entry) -> Status {
+            if (segment.is_covered(position)) return {};
+            if (query.filter != nullptr) {
+                GRAPE_ASSIGN(const bool matches, query.filter->matches(entry.row));
+                if (!matches) return {};
+            }
+            GRAPE_ASSIGN(const VectorBlock block, segment.data->block(position, 1));
+            top.offer({max_sim.key(query.vector, block.at(position)), entry.row});
+            return stop.check();
+        };
+        GRAPE_TRY(for_each_current(segment, score));
+    }
+    return {};
+}
+
+}  // namespace
+
+Way way_of_multi(const Source& source, const Query& query) {
+    const partition::TokenEffort effort = effort_of(source, query);
+    return effort.effort != 0 ? Way{"partitions", false, effort.recall} : Way{"scan"};
+}
+
+base::Result<bool> search_multi(Source& source, const Query& query, TopK& top) {
+    if (!query.effort.exact) note_search(source);
+    const uint32_t effort = effort_of(source, query).effort;
+    if (effort == 0) return false;
+    const partition::PartitionIndex& index = *source.vectors.parts().partitions->index;
+    TopK found = top;
+    const base::Result<bool> is_complete = partition::search_tokens(
+        index, {query.vector, &found, query.limit, query.filter, source.rows.stop()},
+        places_in(source, true), effort);
+    if (!is_complete.ok() && !index.is_damaged()) return is_complete.status();
+    source.has_met_damage |= !is_complete.ok();
+    if (!is_complete.ok() || !*is_complete) return false;
+    top = std::move(found);
+    GRAPE_TRY(score_uncovered(source, query, top));
+    return true;
+}
+
+}  // namespace grape::index::dense

@@ -1,0 +1,85 @@
+#include "core/index/dense/parts.h"
+
+#include <algorithm>
+#include <functional>
+
+namespace grape::index::dense {
+
+using base::Status;
+
+namespace {
+
+constexpr uint32_t kEntriesAtOnce = 65536;
+
+// Calls visit(position, entry) for each entry of a segment or graph. Reads them in batches.
+template <typename Source, typename Visit>
+Status for_each_entry(const Source& source, uint32_t length, Visit visit) {
+    std::vector<VectorEntry> entries(std::min(length, kEntriesAtOnce));
+    for (uint32_t first = 0; first < length;) {
+        const uint32_t count = std::min(length - first, kEntriesAtOnce);
+        GRAPE_TRY(source.entries(first, std::span(entries.data(), count)));
+        for (uint32_t i = 0; i < count; ++i) visit(first + i, entries[i]);
+        first += count;
+    }
+    return {};
+}
+
+struct NodeOfRow {
+    uint32_t node = graph::kNoNode;
+    uint64_t version = 0;
+};
+
+}  // namespace
+
+bool Parts::is_damaged() const {
+    return (graph && graph->segment->is_damaged()) ||
+           (partitions && partitions->index->is_damaged()) || lists.is_damaged();
+}
+
+uint64_t count_unindexed(const IndexedVectors& vectors) {
+    uint64_t count = 0;
+    for (const SegmentView& segment : vectors.all) count += segment.unindexed();
+    return count;
+}
+
+uint64_t count_partitioned(const IndexedVectors& vectors) {
+    uint64_t count = 0;
+    for (const SegmentView& segment : vectors.all) count += segment.current_partitioned();
+    return count;
+}
+
+uint64_t count_outdated(const IndexedVectors& vectors) {
+    const std::optional<PartitionState>& partitions = vectors.parts().partitions;
+    const uint64_t entries = partitions ? partitions->index->count() : 0;
+    return entries - std::min(entries, count_partitioned(vectors));
+}
+
+Status mark_indexed(GraphState& graph, std::vector<SegmentView>& segments, uint32_t rows_high) {
+    const uint64_t writer = base::next_writer();
+    std::vector<NodeOfRow> nodes(rows_high);
+    bool fits = true;
+    GRAPE_TRY(for_each_entry(*graph.segment, graph.segment->count(),
+                             [&](uint32_t node, const VectorEntry& entry) {
+                                 fits = fits && entry.row < rows_high;
+                                 if (fits) nodes[entry.row] = {node, entry.version};
+                             }));
+    if (!fits) return Status::make_corrupt("the graph refers to a row that does not exist");
+    std::vector<bool> current(graph.segment->count());
+    for (SegmentView& segment : segments) {
+        if (!segment.data->in_file()) continue;
+        GRAPE_TRY(for_each_entry(
+            *segment.data, segment.length, [&](uint32_t position, const VectorEntry& entry) {
+                if (segment.deleted.test(position) || entry.row >= nodes.size()) return;
+                const NodeOfRow& found = nodes[entry.row];
+                if (found.node == graph::kNoNode || found.version != entry.version) return;
+                segment.indexed.set(position, writer);
+                current[found.node] = true;
+            }));
+    }
+    for (uint32_t node = 0; node < current.size(); ++node) {
+        if (!current[node]) graph.deleted.set(node, writer);
+    }
+    return {};
+}
+
+}  // namespace grape::index::dense

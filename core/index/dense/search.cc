@@ -1,0 +1,254 @@
+#include "core/index/dense/search.h"
+
+#include <algorithm>
+#include <array>
+#include <functional>
+
+#include "core/index/dense/planner.h"
+
+namespace grape::index::dense {
+namespace {
+
+// The rows of a filter that are not in the lists.
+class UnlistedRows final : public RowTest {
+  public:
+    UnlistedRows(RowTest& filter, const list::ListSet& lists) : filter_(filter), lists_(lists) {}
+    bool may_match(uint32_t row) const override {
+        return filter_.may_match(row) && lists_.entry_of(row) == list::ListSet::no_entry;
+    }
+    base::Result<bool> matches(uint32_t row) override { return filter_.matches(row); }
+    uint64_t count_max() const override { return filter_.count_max(); }
+
+  private:
+    RowTest& filter_;
+    const list::ListSet& lists_;
+};
+
+// Into the second-level cache, because the first may be too small for all candidates. The CPU
+// itself prefetches the rest of a longer vector.
+void prefetch(const uint8_t* vector, size_t bytes) {
+    constexpr size_t kBytesMax = 1024, kLine = 64;
+    for (size_t i = 0; i < std::min(bytes, kBytesMax); i += kLine) {
+        __builtin_prefetch(vector + i, 0, 2);
+    }
+}
+
+// A running query.
+class Search : public Planner {
+  public:
+    Search(Source& source, const Query& query, TopK& top)
+        : Planner(source, query), source_(source), query_(query), top_(top), empty_(top) {}
+
+    base::Result<bool> run() {
+        if (wanted() == 0) return true;
+        if (!wish_.is_exact) note_search(source_);
+        for (;; top_ = empty_) {
+            const Method next = way();
+            if (query_.filter != nullptr)
+                query_.filter->prepare_for(next == Method::graph
+                                               ? static_cast<uint64_t>(expected_visits())
+                                               : indexes_.current);
+            if (next == Method::scan) return false;
+            tried_ |= 1u << static_cast<unsigned>(next);
+            const base::Result<bool> found = try_way(next);
+            if (found.ok() && *found) return true;
+            if (source_.vectors.parts().is_damaged()) source_.has_met_damage = true;
+            // Damage to a vector comes again with an exact way.
+            if (!found.ok() &&
+                (found.status().code() != base::Code::corrupt || next == Method::rows))
+                return found.status();
+        }
+    }
+
+  private:
+    FlatQuery flat() { return {query_.vector.data(), &top_, query_.filter, source_.rows.stop()}; }
+    base::Status search_rows(std::span<const uint32_t> rows);
+    // With a score threshold, there may be few results because all other points are too far away.
+    bool has_enough() const {
+        return query_.has_threshold || top_.size() >= std::min(wanted(), matching());
+    }
+    // Returns false if results may be incomplete.
+    base::Result<bool> try_way(Method way);
+    base::Status search_lists();
+    graph::GraphQuery graph_query(bool by_rows);
+    base::Result<bool> search_graph(bool by_rows);
+    base::Status search_unindexed(const FlatQuery& query);
+    // Calls take(i, key) for the row of each item. The key is missing if the row has no vector.
+    template <typename Item, typename RowOf, typename Take>
+    base::Status score_rows(std::span<const Item> items, RowOf row_of, const Take& take) const;
+    base::Status exact_keys(std::span<const graph::GraphCandidate> candidates,
+                            std::span<float> keys) const;
+
+    Source& source_;
+    const Query& query_;
+    TopK& top_;
+    const TopK empty_;
+};
+
+template <typename Item, typename RowOf, typename Take>
+base::Status Search::score_rows(std::span<const Item> items, RowOf row_of, const Take& take) const {
+    const vector::ScoreBlock kernel =
+        vector::score_block(source_.shape.datatype, source_.shape.distance);
+    // Looks up several vectors before it reads the first, so that they arrive from memory together.
+    constexpr size_t kAtOnce = 16;
+    const size_t bytes = vector::row_bytes(source_.shape.datatype, source_.shape.dim);
+    std::array<const uint8_t*, kAtOnce> vectors{};
+    const auto key_of = [&](const uint8_t* stored) -> std::optional<float> {
+        if (stored == nullptr) return std::nullopt;
+        float score = 0;
+        kernel(query_.vector.data(), stored, 0, 1, source_.shape.dim, &score);
+        return key_of_score(score, source_.shape.distance);
+    };
+    for (size_t first = 0; first < items.size(); first += kAtOnce) {
+        GRAPE_TRY(source_.rows.stop().check());
+        const auto part = items.subspan(first, std::min(kAtOnce, items.size() - first));
+        for (const Item& each : part) source_.rows.prefetch(std::invoke(row_of, each));
+        for (size_t i = 0; i < part.size(); ++i) {
+            vectors[i] = source_.rows.peek(source_.number, std::invoke(row_of, part[i]));
+            if (vectors[i] != nullptr) prefetch(vectors[i], bytes);
+        }
+        for (size_t i = 0; i < part.size(); ++i) {
+            if (vectors[i] != nullptr) {
+                GRAPE_TRY(take(first + i, key_of(vectors[i])));
+                continue;
+            }
+            GRAPE_ASSIGN(const VectorBlock block,
+                         source_.rows.vector(source_.number, std::invoke(row_of, part[i])));
+            GRAPE_TRY(take(first + i, key_of(block.vectors)));
+        }
+    }
+    return {};
+}
+
+base::Status Search::exact_keys(std::span<const graph::GraphCandidate> candidates,
+                                std::span<float> keys) const {
+    const auto keep = [keys](size_t i, std::optional<float> key) {
+        if (!key) return base::Status::make_corrupt("the graph contains a row that has no vector");
+        keys[i] = *key;
+        return base::Status();
+    };
+    return score_rows(candidates, &graph::GraphCandidate::row, keep);
+}
+
+base::Status Search::search_rows(std::span<const uint32_t> rows) {
+    const FlatQuery query = flat();
+    return score_rows(rows, std::identity(), [&](size_t i, std::optional<float> key) {
+        return key && *key <= top_.bound() ? offer(query, {*key, rows[i]}) : base::Status();
+    });
+}
+
+base::Result<bool> Search::try_way(Method way) {
+    if (way == Method::graph || way == Method::codes) return search_graph(way == Method::codes);
+    GRAPE_TRY(way == Method::rows    ? search_rows(possible_rows())
+              : way == Method::lists ? search_lists()
+                                     : search_unindexed(flat()));
+    return true;
+}
+
+base::Status Search::search_lists() {
+    GRAPE_TRY(lists_->run(flat(), places_in(source_, false), wish_.list_recall, wanted()));
+    const std::span<const uint32_t> others = lists_->unlisted();
+    if (static_cast<double>(others.size()) * costs_.row() <= cost_of_unindexed())
+        return search_rows(others);
+    std::vector<uint32_t> in_graph;
+    for (const uint32_t row : others) {
+        uint32_t position = 0;
+        const SegmentView* const segment = source_.rows.locate(source_.number, row, &position);
+        if (segment != nullptr && segment->indexed.test(position)) in_graph.push_back(row);
+    }
+    GRAPE_TRY(search_rows(in_graph));
+    UnlistedRows test(*query_.filter, *indexes_.lists);
+    return search_unindexed({query_.vector.data(), &top_, &test, source_.rows.stop()});
+}
+
+// Searches the vectors that are not in the graph.
+base::Status Search::search_unindexed(const FlatQuery& query) {
+    if (indexes_.partitions != nullptr) {
+        GRAPE_TRY(partition::search_partitions(
+            *indexes_.partitions, query, places_in(source_, true), wish_.reach_recall, wanted()));
+    }
+    const auto& codes = source_.vectors.parts().codes;
+    if (codes != nullptr && source_.is_published) return codes->search(indexes_.segments, query);
+    return flat_search(indexes_.segments, source_.shape, std::span(&query, 1),
+                       FlatScope::unindexed);
+}
+
+graph::GraphQuery Search::graph_query(bool by_rows) {
+    graph::GraphQuery query;
+    if (by_rows) query.rows = &possible_rows();
+    query.query = query_.vector.data();
+    query.k = static_cast<uint32_t>(wanted());
+    query.ef = ef();
+    query.default_ef = default_ef();
+    query.codes = query_.effort.codes;
+    if (query_.effort.ef == 0 && query_.effort.codes.oversampling == 0)
+        query.missed_max =
+            1 - (wish_.recall != 0 ? wish_.recall : graph::RecallCurve::default_target);
+    query.deleted = indexes_.deleted_nodes;
+    query.test = query_.filter;
+    if (query_.filter != nullptr) {
+        query.test_is_exact = query_.filter->is_exact();
+        // If the matching rows are far from the query, give up and take the next way.
+        // A search with codes of neighbours notices that early, and otherwise gets more time.
+        const double times = indexes_.graph->uses_neighbour_codes() ? 6 : 2;
+        query.visits_max = static_cast<uint64_t>(times * cheapest(Method::graph).first /
+                                                 Costs::visit(*indexes_.graph));
+    }
+    query.exact_keys = [this](std::span<const graph::GraphCandidate> candidates,
+                              std::span<float> keys) { return exact_keys(candidates, keys); };
+    query.top = &top_;
+    query.stop = source_.rows.stop();
+    return query;
+}
+
+base::Result<bool> Search::search_graph(bool by_rows) {
+    const graph::GraphSegment& graph = *indexes_.graph;
+    graph::GraphQuery query = graph_query(by_rows);
+    GRAPE_ASSIGN(graph::GraphReply reply,
+                 graph_search(graph, query, *source_.vectors.parts().graph->scratch));
+    // No sample shows every small region whose vectors are too close together for their codes.
+    using Sight = graph::GraphReply::Sight;
+    const bool adapts = query_.effort.ef == 0;
+    for (uint64_t more = kept(); adapts && reply.complete && reply.sight != Sight::clear;) {
+        constexpr uint64_t kRoomyEfMin = 64;  // below it, the pool has room for few near copies
+        const bool is_hopeless = reply.sight == Sight::blind && more >= kRoomyEfMin;
+        more *= 4;
+        if (is_hopeless || more > graph.count() / 4) return false;
+        query.ef = static_cast<uint32_t>(more);
+        top_ = empty_;
+        GRAPE_ASSIGN(reply, graph_search(graph, query, *source_.vectors.parts().graph->scratch));
+    }
+    if (!reply.complete) return false;
+    const uint64_t needed = std::min(wanted(), matching());
+    // The graph search found too few candidates that pass the filter, and may have left out
+    // matching rows that are further away. Check this before adding unindexed
+    // vectors: they could fill the heap although nearer rows are missing.
+    if (reply.full && reply.candidates < needed) return false;
+    GRAPE_TRY(search_unindexed(flat()));
+    // Unless all results have positive scores, zero nodes belong to them, and with the dot product
+    // short vectors. Links lead to neither.
+    const bool needs_positive = indexes_.graph->zero_nodes() != 0 ||
+                                (source_.shape.distance == vector::Distance::dot && !by_rows);
+    return has_enough() && (!needs_positive || top_.bound() < 0);
+}
+
+}  // namespace
+
+base::Result<bool> search(Source& source, const Query& query, TopK& top) {
+    GRAPE_DCHECK(top.size() == 0);
+    return source.is_multi ? search_multi(source, query, top) : Search(source, query, top).run();
+}
+
+Way way_of(const Source& source, const Query& query) {
+    constexpr std::string_view kNames[] = {"rows", "codes", "graph", "partitions", "scan", "lists"};
+    if (source.is_multi) return way_of_multi(source, query);
+    const Planner planner(source, query);
+    const Method way = planner.way();
+    const list::ListSet& lists = source.vectors.parts().lists;
+    return {
+        way == Method::lists && lists.is_by_tenant() ? "tenants" : kNames[static_cast<size_t>(way)],
+        way == Method::rows || way == Method::scan,
+        source.vectors.has_index() || !lists.empty() ? planner.expected_recall() : std::nullopt};
+}
+
+}  // namespace grape::index::dense

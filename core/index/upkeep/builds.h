@@ -1,0 +1,34 @@
+// The builds of each kind of index. Each works from one snapshot and without a lock, takes only
+// vectors in files, and then registers its file (index_marks.h).
+//
+// Threads: one build per database at a time.
+#pragma once
+
+#include "core/index/partition/partition_builder.h"
+#include "core/index/upkeep/upkeep.h"
+
+namespace grape::index::upkeep {
+
+// Builds from scratch, or extends the old graph or a draft (graph_draft.h). If searches need
+// partitions of the unindexed vectors, it pauses to make them. A sample with exact results chooses
+// the codes before, and measures the recall afterwards.
+// Memory: GraphBuilder::memory() and GraphVectors::bytes_per_vector.
+base::Status build_graph(Host& host);
+
+// A large build registers each slice that has more vectors than the current partitions, so that
+// searches gain at once and a restart continues from there. `erases`: deleted vectors must leave no
+// trace. `is_shown`: it reports its progress.
+base::Status build_partitions(Host& host, bool erases, bool is_shown);
+
+// Appends files to the lists; a large build by tenants several, so that a restart continues from
+// there. With `anew`, only files of the current version stay.
+base::Status build_lists(Host& host, bool anew);
+
+// The options of a build, except `vector_id`, `rows_high` and `progress`. `memory` reserves its
+// memory.
+base::Result<partition::PartitionOptions> partition_options(const Host& host,
+                                                            base::MemoryHold& memory);
+// `vector` must outlive the result.
+partition::FindPlace places_of(const Current& vector);
+
+}  // namespace grape::index::upkeep

@@ -1,0 +1,70 @@
+// Decides when a vector gets its next graph or partitions, from one snapshot of its shard.
+// Thread-safe: pure functions.
+#pragma once
+
+#include "core/index/dense/parts.h"
+#include "core/index/upkeep/upkeep.h"
+
+namespace grape::index::upkeep {
+
+// It replaces the other percentages for large graphs, whose new vectors get partitions.
+constexpr uint64_t kUnindexedPercentLarge = 25;
+
+// The decisions for one named vector.
+struct IndexChoice {
+    const dense::Sizes& sizes;
+    const State& state;
+    const dense::Settings& settings = state.settings;
+    const dense::IndexedVectors& segments = *state.vectors;
+    const dense::Parts& parts = segments.parts();
+    const uint64_t vectors = segments.current();
+
+    // Whether more than `percent` percent of the vectors are unindexed, or more than a fifth of the
+    // graph's nodes are deleted. With fewer than `graph_vectors_min` vectors, no graph is needed.
+    // With fewer than five times that number, `percent` is taken of five times `graph_vectors_min`.
+    // A graph is also due if the current one is damaged, or its codes are not packed as the
+    // collection demands. The collection's `indexing_threshold` can lower `graph_vectors_min`, or
+    // leave graphs to `optimize`. An existing graph with deleted nodes is replaced down to half of
+    // that minimum; with 0 percent, one deleted node is enough.
+    bool is_graph_due(uint64_t percent) const;
+    // Whether partitions take the place of the graph, because the collection asks for it or even
+    // the smallest one is too large. Vectors in memory then count for are_partitions_due() too.
+    bool has_outgrown_graphs() const;
+    // Whether the next partitions take all vectors, and the graph ends when they are complete.
+    bool is_graph_replaced() const;
+    // Whether the vectors in files that no index has are at least `partition_vectors_min` (half as
+    // many next to a large graph), and a small part of the partitioned ones. A multi-vector counts
+    // as all its vectors, and new ones are due earlier once they are searched, because they have no
+    // codes. Partitions are also due if they are damaged, or a fifth of their entries is outdated.
+    // With 0 percent, one vector or entry is enough for existing ones.
+    bool are_partitions_due(uint64_t percent) const;
+    // Whether vectors in memory are flushed for partitions, because no graph will take them.
+    bool has_only_partitions() const;
+    // Whether the lists lack more than a small part of the vectors that they are for, or have a
+    // file to replace. They are for all vectors if a field has the option `is_tenant` and there are
+    // `partition_vectors_min`, and otherwise for those of a graph in memory that has twice as many.
+    // With 0 percent, any change is enough.
+    bool are_lists_due(uint64_t percent) const;
+    // Whether the file is damaged, is for another field, or a fifth of its entries is unused.
+    bool is_worn(const list::ListSet::Part& part) const;
+
+    // Whether the graph has deleted nodes, and too few vectors remain to replace it, or whether it
+    // is useless and a new one would be too large. With `erases`, one deleted node is enough.
+    bool is_graph_obsolete(bool erases = false) const;
+    // Whether too few vectors remain in the partitions, or their multi-vectors are to have no
+    // index.
+    bool are_partitions_obsolete() const;
+    // Whether too few vectors remain that the lists are for.
+    bool are_lists_obsolete() const;
+    // Whether no build would continue from the draft.
+    bool is_draft_obsolete() const;
+};
+
+// Whether the next graph must be built from scratch, because this one is damaged or not measured.
+bool is_unusable(const dense::GraphState& graph);
+// Whether it is unusable, or a fifth of its nodes is deleted.
+bool needs_rebuild(const dense::GraphState& graph);
+// Whether the codes of the graph are not packed as the collection asks. Floats are never packed.
+bool needs_packing(const dense::GraphState& graph, const dense::Settings& settings);
+
+}  // namespace grape::index::upkeep

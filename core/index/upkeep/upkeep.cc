@@ -1,0 +1,110 @@
+#include "core/index/upkeep/upkeep.h"
+
+#include "core/index/upkeep/builds.h"
+#include "core/index/upkeep/graph_choice.h"
+
+namespace grape::index::upkeep {
+namespace {
+
+using base::Status;
+
+// Calls ask(choice) for the newest state. Returns false if the vector was deleted.
+template <typename Ask>
+base::Result<bool> ask_now(const Host& host, Ask ask) {
+    GRAPE_ASSIGN(const Current now, host.current());
+    return now.vectors != nullptr && ask(IndexChoice{host.sizes, now});
+}
+
+Status update_graph(Host& host, uint64_t percent) {
+    const auto is_due = [percent](const IndexChoice& now) { return now.is_graph_due(percent); };
+    GRAPE_ASSIGN(bool builds, ask_now(host, is_due));
+    if (!builds) return {};
+    GRAPE_TRY(host.flush(false));
+    // The vectors may have outgrown graphs during the flush.
+    GRAPE_ASSIGN(builds, ask_now(host, is_due));
+    return builds ? build_graph(host) : Status();
+}
+
+// If a graph is due, its build makes the partitions that searches need.
+Status update_partitions(Host& host, uint64_t percent, bool graph_failed) {
+    bool flushes = false;
+    const auto is_due = [&](const IndexChoice& now) {
+        flushes = now.has_only_partitions();
+        return now.are_partitions_due(percent) &&
+               (graph_failed || percent == 0 || !now.is_graph_due(percent));
+    };
+    GRAPE_ASSIGN(const bool builds, ask_now(host, is_due));
+    if (!builds) return {};
+    if (flushes) GRAPE_TRY(host.flush(false));
+    return build_partitions(host, percent == 0, true);
+}
+
+Status update_lists(Host& host, uint64_t percent) {
+    bool flushes = false;
+    const auto is_due = [&](const IndexChoice& now) {
+        flushes = now.settings.has_tenants();
+        return now.are_lists_due(percent);
+    };
+    GRAPE_ASSIGN(const bool builds, ask_now(host, is_due));
+    if (!builds) return {};
+    if (flushes) GRAPE_TRY(host.flush(true));
+    return build_lists(host, percent == 0);
+}
+
+}  // namespace
+
+bool is_due(const dense::Sizes& sizes, const State& state, uint64_t percent) {
+    const IndexChoice choice{sizes, state};
+    return choice.is_graph_due(percent) || choice.are_partitions_due(percent) ||
+           choice.are_lists_due(percent);
+}
+
+bool has_obsolete(const dense::Sizes& sizes, const State& state) {
+    const IndexChoice choice{sizes, state};
+    return choice.is_graph_obsolete() || choice.are_partitions_obsolete() ||
+           choice.are_lists_obsolete() || choice.is_draft_obsolete() ||
+           choice.parts.has_old_records ||
+           std::ranges::count(choice.parts.lists.parts(), 0u, &list::ListSet::Part::listed) != 0;
+}
+
+bool has_draft(const dense::IndexedVectors& vectors) {
+    return vectors.parts().draft != nullptr;
+}
+
+void drop_obsolete(const dense::Sizes& sizes, const State& state, dense::IndexedVectors& vectors,
+                   Cleaning cleaning) {
+    GRAPE_DCHECK(state.vectors == &vectors);
+    dense::Parts& parts = vectors.parts();
+    const IndexChoice choice{sizes, state};
+    if (choice.is_graph_obsolete(cleaning != Cleaning::obsolete)) vectors.drop_graph();
+    if (choice.are_partitions_obsolete()) vectors.drop_partitions();
+    if (choice.are_lists_obsolete()) parts.lists = {};
+    parts.lists.remove_unused();
+    parts.has_old_records = false;
+    if (cleaning == Cleaning::drafts || choice.is_draft_obsolete()) parts.draft.reset();
+}
+
+Status update(Host& host, uint64_t percent) {
+    Status refused;
+    // The next index may need less memory.
+    const auto go_on = [&refused](Status built) {
+        if (built.code() != base::Code::nomem) return built;
+        if (refused.ok()) refused = std::move(built);
+        return Status();
+    };
+    GRAPE_TRY(go_on(update_graph(host, percent)));
+    GRAPE_TRY(go_on(update_partitions(host, percent, !refused.ok())));
+    GRAPE_TRY(go_on(update_lists(host, percent)));
+    return refused;
+}
+
+partition::FindPlace places_of(const Current& vector) {
+    return [&vector](const partition::Estimate& entry) {
+        partition::Place place{.row = entry.item};
+        const SegmentView* const segment = vector.locate(place.row, &place.position);
+        if (segment != nullptr) place.data = segment->data.get();
+        return place;
+    };
+}
+
+}  // namespace grape::index::upkeep
