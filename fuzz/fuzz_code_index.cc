@@ -5,8 +5,8 @@
 
 #include "core/index/list/list_builder.h"
 #include "core/index/list/list_search.h"
-#include "core/index/partition/partition_search.h"
-#include "core/index/partition/token_search.h"
+#include "core/index/list/partition_search.h"
+#include "core/index/list/token_search.h"
 #include "fuzz/target.h"
 #include "storage/blobs/blob_store.h"
 
@@ -39,18 +39,16 @@ class Files {
                 });
             });
             segments_.push_back({*VectorFile::open(blob, location, shape, 1), kRows, {}});
-            partition::PartitionBuilder builder({&segments_.back(), 1}, kShape, nullptr, options());
-            fuzz_check(*builder.prepare());
-            keep(write(
-                [&](storage::BlobWriter& out) { fuzz_check(builder.write_slice(out).ok()); }));
+            keep(write([&](storage::BlobWriter& out) { write_partitions(out); }));
         }
         std::vector<uint32_t> rows(kRows);
         std::iota(rows.begin(), rows.end(), 0u);
         keep(write([&](storage::BlobWriter& out) {
-            list::ListBuilder builder(out, kShape, find(0), options(), 64);
-            fuzz_check(builder.add(std::span(rows).first(300)).ok() &&
-                       builder.add(std::span(rows).subspan(300)).ok() &&
-                       builder.finish({.version = 1}).ok());
+            list::ListBuilder builder(kShape, list::Layout::packed, find(0), {16u << 20});
+            list::ListWriter writer = builder.writer(out);
+            fuzz_check(builder.add_tenant(writer, std::span(rows).first(300), 64).ok() &&
+                       builder.add_tenant(writer, std::span(rows).subspan(300), 64).ok() &&
+                       writer.finish(1, {.version = 1}).ok());
         }));
     }
     static base::Bytes bytes_of(const float* values, size_t count) {
@@ -63,10 +61,9 @@ class Files {
         fill(*out);
         return *blobs->open(*out->finish(), storage::BlobKind::graph, storage::Placement::pinned);
     }
-    partition::FindPlace find(size_t kind) const {
-        return [data = segments_[kind].data.get()](const partition::Estimate& entry) {
-            return entry.item < kRows ? partition::Place{data, entry.item, entry.item}
-                                      : partition::Place();
+    list::FindPlace find(size_t kind) const {
+        return [data = segments_[kind].data.get()](const list::Estimate& entry) {
+            return entry.item < kRows ? list::Place{data, entry.item, entry.item} : list::Place();
         };
     }
 
@@ -75,14 +72,20 @@ class Files {
     std::vector<std::string> contents;  // of dense vectors, multi-vectors and lists
 
   private:
-    static partition::PartitionOptions options() {
-        return {1,
-                kRows,
-                [] { return 1u; },
-                16u << 20,
-                false,
-                [] { return false; },
-                [](uint64_t, uint64_t) {}};
+    // Of the last segment.
+    void write_partitions(storage::BlobWriter& out) const {
+        const size_t kind = segments_.size() - 1;
+        field::RowBitset all(kRows);
+        all.set_all();
+        std::vector<list::Place> places;
+        for (uint32_t row = 0; row < kRows; ++row)
+            places.push_back({segments_[kind].data.get(), row, row});
+        list::ListBuilder builder(kShape, list::Layout::blocks, find(kind), {16u << 20});
+        list::ListWriter writer = builder.writer(out);
+        const list::ListFacts facts{
+            .version = 1, .layout = list::Layout::blocks, .multi_vectors = kind == 0 ? 0 : kRows};
+        fuzz_check(builder.write(writer, *builder.cluster(all, kind + 1), places).ok() &&
+                   writer.finish(1, facts, all).ok());
     }
     void keep(const std::shared_ptr<storage::Blob>& blob) {
         contents.emplace_back(base::as_text(blob->read(0, blob->content_bytes())->bytes()));
@@ -92,14 +95,13 @@ class Files {
     std::vector<SegmentView> segments_;
 };
 
-base::Status search(const Files& files, size_t kind, std::shared_ptr<storage::Blob> blob,
-                    TopK& top) {
+base::Status search(const Files& files, std::shared_ptr<storage::Blob> blob, TopK& top) {
     constexpr float kQuery[2 * kDim] = {1, 200, 30, 400, 900, 5, 60, 7};
     AllRows all;
-    if (kind == 2) {
-        GRAPE_ASSIGN(const auto file, list::ListFile::open(std::move(blob), 1, kShape));
-        static_cast<void>(file->verify());
-        GRAPE_ASSIGN(const list::ListSet lists, list::ListSet::of({{file}}, files.dense()));
+    GRAPE_ASSIGN(const auto index, list::ListFile::open(std::move(blob), 1, kShape));
+    static_cast<void>(index->verify());
+    if (index->is_packed()) {
+        GRAPE_ASSIGN(const list::ListSet lists, list::ListSet::of({{index}}, files.dense(), kRows));
         if (lists.empty()) return {};
         field::RowBitset rows(kRows);
         rows.set_all();
@@ -109,8 +111,7 @@ base::Status search(const Files& files, size_t kind, std::shared_ptr<storage::Bl
         return list::ListSearch(lists, rows.list(kRows))
             .run({kQuery, &top, &all}, files.find(0), 0.99F, 10);
     }
-    GRAPE_ASSIGN(const auto index, partition::PartitionIndex::open(std::move(blob), 1, kShape));
-    static_cast<void>(index->read_centres());
+    static_cast<void>(index->read_all_centres());
     if (!index->is_multi())
         return search_partitions(*index, {kQuery, &top, &all}, files.find(0), 1, 10);
     return search_tokens(*index, {Files::bytes_of(kQuery, std::size(kQuery)), &top, 10},
@@ -131,7 +132,7 @@ void try_input(const uint8_t* data, size_t size) {
     const auto fill = [&](storage::BlobWriter& out) {
         fuzz_check(out.append(base::as_bytes(content)).ok());
     };
-    const base::Status searched = search(files, kind, Files::write(fill), top);
+    const base::Status searched = search(files, Files::write(fill), top);
     fuzz_check(searched.ok() || searched.code() == base::Code::corrupt);
     if (size < 4) fuzz_check(searched.ok() && top.size() == 10);
 }

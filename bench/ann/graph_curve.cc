@@ -21,7 +21,7 @@
 #include "core/index/graph/connect.h"
 #include "core/index/graph/graph_builder.h"
 #include "core/index/graph/graph_search.h"
-#include "core/index/unindexed/unindexed_search.h"
+#include "core/index/list/unindexed_search.h"
 #include "core/index/vector_memory_segment.h"
 #include "core/vector/convert.h"
 #include "storage/blobs/blob_store.h"
@@ -220,7 +220,7 @@ void search_unindexed(const Work& work, const std::shared_ptr<index::graph::Grap
     }
     const index::SegmentView view{memory, rows, {}};
     const index::FlatShape shape{work.shape.datatype, work.shape.distance, work.shape.dim};
-    index::unindexed::UnindexedVectors unindexed(shape);
+    index::list::UnindexedVectors unindexed(shape);
     const double start = cpu_seconds();
     if (!unindexed.encode({&view, 1}).ok()) std::exit(1);
     const double encoded = cpu_seconds() - start;

@@ -12,11 +12,10 @@ list_sources = files(
   'field/check/column_check.cc',
   'field/packed/packed_block.cc',
   'flat_search.cc', 'max_sim.cc', 'stop_token.cc', 'top_k.cc', 'vector_file.cc', 'vector_memory_segment.cc',
-  'vector_segment.cc', 'partition/candidates.cc', 'partition/centres.cc', 'partition/code_list.cc',
-  'partition/list_scanner.cc', 'partition/partition_builder.cc', 'partition/partition_index.cc',
-  'partition/partition_measure.cc', 'partition/partition_search.cc', 'partition/token_measure.cc',
-  'partition/token_search.cc', 'list/list_builder.cc', 'list/list_file.cc', 'list/list_search.cc', 'list/list_set.cc',
-  'unindexed/unindexed_search.cc', 'workers.cc',
+  'vector_segment.cc', 'workers.cc', 'list/candidates.cc', 'list/centres.cc', 'list/code_list.cc',
+  'list/list_builder.cc', 'list/list_file.cc', 'list/list_scanner.cc', 'list/list_search.cc', 'list/list_set.cc',
+  'list/partition_measure.cc', 'list/partition_search.cc', 'list/token_measure.cc', 'list/token_search.cc',
+  'list/unindexed_search.cc',
 )
 dense_sources = files(
   'upkeep/graph_build.cc', 'upkeep/graph_choice.cc', 'upkeep/graph_draft.cc', 'upkeep/graph_vectors.cc',

@@ -115,15 +115,16 @@ Result<std::shared_ptr<storage::Blob>> IndexHost::open(const storage::BlobIdenti
     return services_.files->open(file, storage::BlobKind::graph, placement);
 }
 
-Status IndexHost::flush(bool for_tenants) {
+Status IndexHost::flush(bool for_lists) {
     GRAPE_ASSIGN(CurrentVector now,
                  CurrentVector::find(services_, task_.collection, task_.vector_id));
     if (now.shard == nullptr) return {};
-    bool flushes = now.shard->unflushed_bytes != 0;
-    if (const auto* const tenants = for_tenants ? now.collection->tenant_field() : nullptr) {
+    bool flushes = for_lists ? now.shard->checkpoint != now.shard->version.number
+                             : now.shard->unflushed_bytes != 0;
+    if (const auto* const tenants = for_lists ? now.collection->tenant_field() : nullptr) {
         const auto* const field = now.shard->field(tenants->number);
-        flushes = now.shard->checkpoint != now.shard->version.number ||
-                  (field != nullptr && (field->covered_after != 0 || field->is_damaged()));
+        flushes =
+            flushes || (field != nullptr && (field->covered_after != 0 || field->is_damaged()));
     }
     now = {};  // it would keep the flushed vectors in memory
     return flushes ? task_.flush() : Status();

@@ -25,7 +25,7 @@ class IndexHost final : public index::upkeep::Host {
     std::unique_ptr<index::upkeep::NewFile> new_file() override;
     base::Result<std::shared_ptr<storage::Blob>> open(const storage::BlobIdentity& file,
                                                       storage::Placement placement) const override;
-    base::Status flush(bool for_tenants) override;
+    base::Status flush(bool for_lists) override;
     base::Status visit_tenants(const VisitRows& visit) const override;
     void warn(const std::string& message) const override;
 

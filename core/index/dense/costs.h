@@ -7,7 +7,7 @@
 #include <cmath>
 
 #include "core/index/graph/graph_segment.h"
-#include "core/index/partition/code_list.h"
+#include "core/index/list/code_list.h"
 
 namespace grape::index::dense {
 
@@ -57,8 +57,7 @@ struct Costs {
   private:
     double code_bytes() const {
         return 8 + static_cast<double>(
-                       partition::ListLayout{shape.dim, partition::Space::bits_for(shape.dim)}
-                           .code_bytes());
+                       list::ListLayout{shape.dim, list::Space::bits_for(shape.dim)}.code_bytes());
     }
 };
 

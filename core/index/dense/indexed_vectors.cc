@@ -1,21 +1,25 @@
 #include "core/index/dense/indexed_vectors.h"
 
 #include "core/index/dense/parts.h"
-#include "core/index/partition/partition_search.h"
-#include "core/index/partition/token_search.h"
+#include "core/index/list/partition_search.h"
+#include "core/index/list/token_search.h"
 
 namespace grape::index::dense {
 namespace {
 
-Description describe_partitions(const partition::PartitionIndex& index, float target) {
-    if (target == 0) target = partition::kDefaultRecall;
-    const partition::TokenEffort effort = effort_for(index, target);
+Description describe_partitions(const list::ListSet& partitions, float target) {
+    const list::ListFile& index = *partitions.parts().front().file;
+    uint64_t bytes = 0;
+    for (const list::ListSet::Part& part : partitions.parts())
+        bytes += part.file->blob().identity().size_bytes;
+    if (target == 0) target = list::kDefaultRecall;
+    const list::TokenEffort effort = effort_for(index, target);
     const bool scans = index.is_multi() ? effort.effort == 0 : target >= 1;
     return {.layout = "partitions",
             .codes = "quantized",
             .method = scans ? "scan" : "partitions",
-            .file_bytes = index.blob().identity().size_bytes,
-            .recall = index.is_multi() ? effort.recall : partition::measured_recall(target)};
+            .file_bytes = bytes,
+            .recall = index.is_multi() ? effort.recall : list::measured_recall(target)};
 }
 
 Description describe_graph(const graph::GraphSegment& graph, float target) {
@@ -80,7 +84,7 @@ uint64_t IndexedVectors::indexed() const {
 }
 
 bool IndexedVectors::has_index() const {
-    return parts().graph || parts().partitions;
+    return parts().graph || !parts().partitions.empty();
 }
 
 bool IndexedVectors::is_slowed_by_new_vectors() const {
@@ -93,7 +97,7 @@ void IndexedVectors::insert(size_t place, SegmentView file) {
     // A commit may have dropped an index since the marks were copied.
     const Parts& now = std::as_const(*this).parts();
     if (!now.graph) file.indexed = {};
-    if (!now.partitions) file.partitioned = {};
+    if (now.partitions.empty()) file.partitioned = {};
     all.insert(all.begin() + static_cast<std::ptrdiff_t>(place), std::move(file));
 }
 
@@ -127,12 +131,12 @@ void IndexedVectors::drop_graph() {
         segment.indexed = {};
         segment.deleted_indexed = 0;
     }
-    now.codes = now.partitions && now.codes != nullptr ? now.codes->renewed() : nullptr;
+    now.codes = !now.partitions.empty() && now.codes != nullptr ? now.codes->renewed() : nullptr;
 }
 
 void IndexedVectors::drop_partitions() {
     Parts& now = parts();
-    now.partitions.reset();
+    now.partitions = {};
     for (SegmentView& segment : all) {
         segment.partitioned = {};
         segment.deleted_partitioned = 0;
@@ -148,25 +152,23 @@ void IndexedVectors::drop_indexes() {
 
 std::vector<IndexFile> IndexedVectors::files() const {
     std::vector<IndexFile> out;
-    if (const std::optional<PartitionState>& own = parts().partitions) {
-        const partition::PartitionIndex& index = *own->index;
-        const partition::VersionRange versions = index.facts().versions;
-        out.push_back({&index.blob(),
-                       {index.blob().identity(), 0, index.blob().content_bytes(), own->id,
-                        index.count(), versions.last, versions.after, index.curve().encode()},
-                       count_outdated(*this) != 0 || index.facts().has_traces,
-                       [&index] { return index.verify_file(); }});
-    }
-    for (const list::ListSet::Part& part : parts().lists.parts()) {
-        out.push_back({&part.file->blob(),
-                       {.blob = part.file->blob().identity(),
+    const auto add = [&out](const list::ListSet::Part& part, bool has_traces) {
+        const list::ListFile& file = *part.file;
+        out.push_back({&file.blob(),
+                       {.blob = file.blob().identity(),
                         .segment_id = part.id,
-                        .count = part.file->entries(),
-                        .checkpoint = part.file->facts().version,
-                        .role = storage::IndexRole::lists},
-                       part.listed != part.file->entries(),
-                       [&part] { return part.file->verify(); }});
-    }
+                        .count = file.rows(),
+                        .checkpoint = file.facts().version,
+                        .recall = file.is_packed() ? "" : file.curve().encode(),
+                        .role = file.is_packed() ? storage::IndexRole::lists
+                                                 : storage::IndexRole::partitions},
+                       has_traces,
+                       [&file] { return file.verify_file(); }});
+    };
+    for (const list::ListSet::Part& part : parts().partitions.parts())
+        add(part, count_outdated(*this) != 0 || part.file->has_traces());
+    for (const list::ListSet::Part& part : parts().lists.parts())
+        add(part, part.listed != part.file->rows());
     if (const std::optional<GraphState>& own = parts().graph) {
         const graph::GraphSegment& graph = *own->segment;
         out.push_back({&graph.blob(),
@@ -196,15 +198,14 @@ bool IndexedVectors::uses(const storage::SegmentRecord& record) const {
 
 std::optional<Description> IndexedVectors::describe(float recall) const {
     if (parts().graph) return describe_graph(*parts().graph->segment, recall);
-    if (parts().partitions) return describe_partitions(*parts().partitions->index, recall);
+    if (!parts().partitions.empty()) return describe_partitions(parts().partitions, recall);
     return std::nullopt;
 }
 
 size_t IndexedVectors::index_heap_bytes() const {
     const Parts& now = parts();
-    return (now.graph ? now.graph->scratch->heap_bytes() : 0) +
-           (now.partitions ? now.partitions->index->heap_bytes() : 0) + now.lists.heap_bytes() +
-           (now.codes != nullptr ? now.codes->heap_bytes() : 0);
+    return (now.graph ? now.graph->scratch->heap_bytes() : 0) + now.partitions.heap_bytes() +
+           now.lists.heap_bytes() + (now.codes != nullptr ? now.codes->heap_bytes() : 0);
 }
 
 }  // namespace grape::index::dense

@@ -1,5 +1,4 @@
 #include "core/index/dense/parts.h"
-#include "core/index/partition/partition_builder.h"
 
 namespace grape::index::dense {
 namespace {
@@ -14,7 +13,8 @@ struct IndexLoad {
     IndexedVectors& vectors;
 
     Status load_graph(const SegmentRecord& record) const;
-    Status load_partitions(const SegmentRecord& record) const;
+    base::Result<std::vector<list::ListSet::Part>> open_lists(IndexRole role) const;
+    Status load_partitions() const;
     Status load_lists() const;
     bool succeeds(std::string_view what, const Status& loaded) const {
         if (!loaded.ok()) {
@@ -38,42 +38,46 @@ Status IndexLoad::load_graph(const SegmentRecord& record) const {
     return {};
 }
 
-Status IndexLoad::load_partitions(const SegmentRecord& record) const {
-    const auto curve = partition::ReachCurve::decode(record.recall);
-    if (settings.kind == vector::VectorKind::sparse || !curve) {
-        return Status::make_corrupt("their record is malformed");
-    }
-    GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob, stored.open(record.blob));
-    GRAPE_ASSIGN(auto index,
-                 partition::PartitionIndex::open(std::move(blob), settings.id, settings.shape));
-    index->set_curve(*curve);
-    GRAPE_TRY(partition::mark_partitioned(*index, vectors.all, stored.newest));
-    if (count_partitioned(vectors) > index->count() || index->is_multi() == settings.is_dense() ||
-        index->facts().versions.last != record.checkpoint) {
-        return index->damaged("they do not match the vectors");
-    }
-    vectors.parts().partitions = {std::move(index), record.segment_id};
-    return {};
-}
-
 // The order of the ids is that of the files' ages.
-Status IndexLoad::load_lists() const {
-    std::vector<list::ListSet::Part> files;
+base::Result<std::vector<list::ListSet::Part>> IndexLoad::open_lists(IndexRole role) const {
+    std::vector<list::ListSet::Part> out;
     for (const SegmentRecord& record : stored.records) {
-        if (record.role != IndexRole::lists) continue;
-        if (!settings.is_dense()) return Status::make_corrupt("only dense vectors have lists");
+        if (record.role != role) continue;
+        if (settings.kind == vector::VectorKind::sparse)
+            return Status::make_corrupt("sparse vectors have no lists");
         GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob, stored.open(record.blob));
-        const auto file = list::ListFile::open(std::move(blob), settings.id, settings.shape);
-        if (file.status().code() == base::Code::unsupported) {
+        const auto opened = list::ListFile::open(std::move(blob), settings.id, settings.shape);
+        if (opened.status().code() == base::Code::unsupported) {
             vectors.parts().has_old_records = true;
             continue;
         }
-        GRAPE_TRY(file.status());
-        if ((*file)->facts().version != record.checkpoint || record.checkpoint > stored.version)
-            return (*file)->damaged("they do not match the vectors");
-        files.push_back({*file, record.segment_id});
+        GRAPE_TRY(opened.status());
+        list::ListFile& file = **opened;
+        const auto curve = list::ReachCurve::decode(record.recall);
+        if (file.facts().version != record.checkpoint || record.checkpoint > stored.version ||
+            file.is_packed() != (role == IndexRole::lists) ||
+            file.is_packed() == curve.has_value() || file.is_multi() == settings.is_dense() ||
+            (file.is_multi() && !out.empty()))
+            return file.damaged("they do not match their record");
+        if (curve) file.set_curve(*curve);
+        out.push_back({*opened, record.segment_id});
     }
-    GRAPE_ASSIGN(vectors.parts().lists, list::ListSet::of(std::move(files), vectors.all));
+    return out;
+}
+
+Status IndexLoad::load_partitions() const {
+    GRAPE_ASSIGN(std::vector<list::ListSet::Part> files, open_lists(IndexRole::partitions));
+    list::ListSet& set = vectors.parts().partitions;
+    GRAPE_ASSIGN(
+        set, list::ListSet::mark(std::move(files), vectors.all, stored.rows_high, stored.newest));
+    if (count_partitioned(vectors) <= set.rows()) return {};
+    return set.parts().back().file->damaged("they do not match the vectors");
+}
+
+Status IndexLoad::load_lists() const {
+    GRAPE_ASSIGN(std::vector<list::ListSet::Part> files, open_lists(IndexRole::lists));
+    GRAPE_ASSIGN(vectors.parts().lists,
+                 list::ListSet::of(std::move(files), vectors.all, stored.rows_high));
     return {};
 }
 
@@ -82,21 +86,23 @@ Status IndexLoad::load_lists() const {
 void IndexedVectors::load(const Settings& settings, const StoredIndexes& stored) {
     if (stored.records.empty()) return;
     const IndexLoad load{settings, stored, *this};
-    // Only partitions have a checkpoint. Their marks depend on those of the graph.
     for (const SegmentRecord& record : stored.records) {
         if (record.role == IndexRole::draft)
             parts().draft = std::make_shared<SegmentRecord>(record);
-        if (record.role != IndexRole::graph_or_partitions || record.checkpoint != 0) continue;
-        if (!load.succeeds("the graph", load.load_graph(record))) drop_graph();
+        if (record.role != IndexRole::graph) continue;
+        // The partitions of version 0.4 have the same role, and a checkpoint.
+        if (record.checkpoint != 0) {
+            parts().has_old_records = true;
+        } else if (!load.succeeds("the graph", load.load_graph(record))) {
+            drop_graph();
+        }
     }
-    for (const SegmentRecord& record : stored.records) {
-        if (record.role != IndexRole::graph_or_partitions || record.checkpoint == 0) continue;
-        if (!load.succeeds("the partitions", load.load_partitions(record))) drop_partitions();
-    }
+    // Their marks depend on those of the graph.
+    if (!load.succeeds("the partitions", load.load_partitions())) drop_partitions();
     load.succeeds("the lists", load.load_lists());
     if (settings.is_dense() && has_index())
         parts().codes =
-            std::make_shared<unindexed::UnindexedVectors>(settings.shape, stored.code_memory);
+            std::make_shared<list::UnindexedVectors>(settings.shape, stored.code_memory);
 }
 
 }  // namespace grape::index::dense

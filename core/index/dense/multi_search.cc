@@ -1,29 +1,29 @@
-// Searches multi-vectors with their partitions (partition/token_search.h). Those that the
+// Searches multi-vectors with their partitions (list/token_search.h). Those that the
 // partitions lack get exact scores.
 #include "core/index/dense/planner.h"
+#include "core/index/list/token_search.h"
 #include "core/index/max_sim.h"
-#include "core/index/partition/token_search.h"
 
 namespace grape::index::dense {
 namespace {
 
 using base::Status;
 
-partition::TokenEffort effort_of(const Source& source, const Query& query) {
+list::TokenEffort effort_of(const Source& source, const Query& query) {
     // A search scores several times as many rows as it returns, and scans more partitions for a
     // narrow filter.
     constexpr uint64_t kRowsPerResult = 24, kRowsPerMatch = 128;
-    const std::optional<PartitionState>& partitions = source.vectors.parts().partitions;
-    if (!partitions || partitions->index->is_damaged() || query.effort.exact) return {};
-    const uint64_t rows = partitions->index->count();
+    const list::ListSet& partitions = source.vectors.parts().partitions;
+    if (partitions.empty() || partitions.is_damaged() || query.effort.exact) return {};
+    const uint64_t rows = partitions.rows();
     const uint64_t matching =
         query.filter != nullptr ? std::min(rows, query.filter->count_max()) : rows;
     if (matching / kRowsPerResult < std::max<uint64_t>(query.limit, 10) ||
         matching * kRowsPerMatch < rows) {
         return {};
     }
-    return effort_for(*partitions->index,
-                      recall_of(source, query.effort, partition::kDefaultRecall));
+    return effort_for(*partitions.parts().front().file,
+                      recall_of(source, query.effort, list::kDefaultRecall));
 }
 
 Status score_uncovered(const Source& source, const Query& query, TopK& top) {
@@ -49,7 +49,7 @@ Status score_uncovered(const Source& source, const Query& query, TopK& top) {
 }  // namespace
 
 Way way_of_multi(const Source& source, const Query& query) {
-    const partition::TokenEffort effort = effort_of(source, query);
+    const list::TokenEffort effort = effort_of(source, query);
     return effort.effort != 0 ? Way{"partitions", false, effort.recall} : Way{"scan"};
 }
 
@@ -57,9 +57,9 @@ base::Result<bool> search_multi(Source& source, const Query& query, TopK& top) {
     if (!query.effort.exact) note_search(source);
     const uint32_t effort = effort_of(source, query).effort;
     if (effort == 0) return false;
-    const partition::PartitionIndex& index = *source.vectors.parts().partitions->index;
+    const list::ListFile& index = *source.vectors.parts().partitions.parts().front().file;
     TopK found = top;
-    const base::Result<bool> is_complete = partition::search_tokens(
+    const base::Result<bool> is_complete = list::search_tokens(
         index, {query.vector, &found, query.limit, query.filter, source.rows.stop()},
         places_in(source, true), effort);
     if (!is_complete.ok() && !index.is_damaged()) return is_complete.status();

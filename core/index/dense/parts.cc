@@ -32,8 +32,7 @@ struct NodeOfRow {
 }  // namespace
 
 bool Parts::is_damaged() const {
-    return (graph && graph->segment->is_damaged()) ||
-           (partitions && partitions->index->is_damaged()) || lists.is_damaged();
+    return (graph && graph->segment->is_damaged()) || partitions.is_damaged() || lists.is_damaged();
 }
 
 uint64_t count_unindexed(const IndexedVectors& vectors) {
@@ -49,8 +48,7 @@ uint64_t count_partitioned(const IndexedVectors& vectors) {
 }
 
 uint64_t count_outdated(const IndexedVectors& vectors) {
-    const std::optional<PartitionState>& partitions = vectors.parts().partitions;
-    const uint64_t entries = partitions ? partitions->index->count() : 0;
+    const uint64_t entries = vectors.parts().partitions.rows();
     return entries - std::min(entries, count_partitioned(vectors));
 }
 

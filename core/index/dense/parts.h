@@ -11,8 +11,7 @@
 #include "core/index/dense/indexed_vectors.h"
 #include "core/index/graph/graph_search.h"
 #include "core/index/list/list_set.h"
-#include "core/index/partition/partition_index.h"
-#include "core/index/unindexed/unindexed_search.h"
+#include "core/index/list/unindexed_search.h"
 
 namespace grape::index::dense {
 
@@ -26,21 +25,16 @@ struct GraphState {
     bool lags = false;
 };
 
-struct PartitionState {
-    std::shared_ptr<const partition::PartitionIndex> index;
-    uint32_t id = 0;  // segment id in its record
-};
-
 struct Parts {
     std::optional<GraphState> graph;
-    std::optional<PartitionState> partitions;
-    list::ListSet lists;
+    list::ListSet partitions;      // of the vectors that the graph lacks
+    list::ListSet lists;           // packed, for filters and tenants
     bool has_old_records = false;  // the store has an index in a format that is not read any more
     // The record of an unfinished graph, or of unfinished partitions that will replace the graph.
     // The next build continues from it. May be null.
     std::shared_ptr<const storage::SegmentRecord> draft;
     // The codes of the other dense vectors; null without a graph and partitions.
-    std::shared_ptr<unindexed::UnindexedVectors> codes;
+    std::shared_ptr<list::UnindexedVectors> codes;
 
     bool is_damaged() const;
 };

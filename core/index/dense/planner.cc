@@ -18,11 +18,11 @@ constexpr uint32_t kUncheckedEfMin = 100;
 constexpr double kImpossible = std::numeric_limits<double>::infinity();
 
 Costs costs_of(const Indexes& indexes, const FlatShape& shape) {
-    const storage::Blob* const blob = indexes.graph != nullptr        ? &indexes.graph->blob()
-                                      : indexes.partitions != nullptr ? &indexes.partitions->blob()
-                                      : indexes.lists != nullptr
-                                          ? &indexes.lists->parts()[0].file->blob()
-                                          : nullptr;
+    const storage::Blob* const blob =
+        indexes.graph != nullptr        ? &indexes.graph->blob()
+        : indexes.partitions != nullptr ? &indexes.partitions->parts()[0].file->blob()
+        : indexes.lists != nullptr      ? &indexes.lists->parts()[0].file->blob()
+                                        : nullptr;
     return {shape, blob != nullptr && blob->placement() == storage::Placement::cold};
 }
 
@@ -42,9 +42,9 @@ float recall_of(const Source& source, const Effort& effort, float otherwise) {
     return effort.recall != 0 ? effort.recall : source.recall != 0 ? source.recall : otherwise;
 }
 
-partition::FindPlace places_in(const Source& source, bool is_partitioned) {
-    return [&source, is_partitioned](const partition::Estimate& entry) {
-        partition::Place place{.row = entry.item};
+list::FindPlace places_in(const Source& source, bool is_partitioned) {
+    return [&source, is_partitioned](const list::Estimate& entry) {
+        list::Place place{.row = entry.item};
         const SegmentView* const segment =
             source.rows.locate(source.number, place.row, &place.position);
         if (segment != nullptr && (!is_partitioned || segment->partitioned.test(place.position)))
@@ -62,7 +62,7 @@ Indexes::Indexes(const Source& source)
         graph = parts.graph->segment.get();
         deleted_nodes = &parts.graph->deleted;
     }
-    if (parts.partitions) partitions = parts.partitions->index.get();
+    if (!parts.partitions.empty()) partitions = &parts.partitions;
     if (!parts.lists.empty()) lists = &parts.lists;
 }
 
@@ -71,7 +71,7 @@ Wish::Wish(const Source& source, const Query& query)
       filter(query.filter),
       ef(query.effort.ef),
       recall(query.effort.recall != 0 ? query.effort.recall : source.recall),
-      reach_recall(recall_of(source, query.effort, partition::kDefaultRecall)),
+      reach_recall(recall_of(source, query.effort, list::kDefaultRecall)),
       list_recall(recall_of(source, query.effort, graph::RecallCurve::default_target)),
       codes(query.effort.codes) {
     // With cosine, all scores of a zero query are 0, so the ids decide. Only a scan finds these.
@@ -102,8 +102,8 @@ Method Planner::way() const {
 std::optional<float> Planner::expected_recall() const {
     const Method first = way();
     if (first == Method::rows || first == Method::scan) return 1.0F;
-    if (first == Method::lists) return partition::measured_recall(wish_.list_recall);
-    if (first == Method::partitions) return partition::measured_recall(wish_.reach_recall);
+    if (first == Method::lists) return list::measured_recall(wish_.list_recall);
+    if (first == Method::partitions) return list::measured_recall(wish_.reach_recall);
     const float measured = indexes_.graph->recall().recall_at(ef() != 0 ? ef() : default_ef());
     return measured == 0 ? std::nullopt : std::optional(measured);
 }

@@ -9,7 +9,7 @@
 #include "core/index/dense/search.h"
 #include "core/index/graph/graph_search.h"
 #include "core/index/list/list_search.h"
-#include "core/index/partition/partition_search.h"
+#include "core/index/list/partition_search.h"
 
 namespace grape::index::dense {
 
@@ -27,7 +27,7 @@ struct Indexes {
     uint64_t current = 0;  // the number of vectors that can be found
     const graph::GraphSegment* graph = nullptr;
     const base::ChunkedBitset* deleted_nodes = nullptr;
-    const partition::PartitionIndex* partitions = nullptr;
+    const list::ListSet* partitions = nullptr;
     const list::ListSet* lists = nullptr;
     bool is_random_part = false;
 };
@@ -47,7 +47,7 @@ struct Wish {
 // The recall that a search wants of partitions. An `ef` counts as much as in a typical graph.
 float recall_of(const Source& source, const Effort& effort, float otherwise);
 // Finds the vectors of rows. With `is_partitioned`, only those that the partitions have.
-partition::FindPlace places_in(const Source& source, bool is_partitioned);
+list::FindPlace places_in(const Source& source, bool is_partitioned);
 inline void note_search(const Source& source) {
     std::atomic<bool>& is_searched = *source.vectors.is_searched;
     if (!source.is_check && !is_searched.load(std::memory_order_relaxed))

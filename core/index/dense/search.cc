@@ -164,8 +164,8 @@ base::Status Search::search_lists() {
 // Searches the vectors that are not in the graph.
 base::Status Search::search_unindexed(const FlatQuery& query) {
     if (indexes_.partitions != nullptr) {
-        GRAPE_TRY(partition::search_partitions(
-            *indexes_.partitions, query, places_in(source_, true), wish_.reach_recall, wanted()));
+        GRAPE_TRY(list::search_partitions(*indexes_.partitions, query, places_in(source_, true),
+                                          wish_.reach_recall, wanted()));
     }
     const auto& codes = source_.vectors.parts().codes;
     if (codes != nullptr && source_.is_published) return codes->search(indexes_.segments, query);

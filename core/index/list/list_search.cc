@@ -4,7 +4,7 @@
 #include <bit>
 #include <cmath>
 
-#include "core/index/partition/partition_search.h"
+#include "core/index/list/partition_search.h"
 
 namespace grape::index::list {
 namespace {
@@ -24,7 +24,7 @@ struct Patience {
 
 Patience patience_for(float recall) {
     constexpr Patience kSteps[] = {{8, 1.3}, {12, 1.7}, {18, 2.4}, {25, 3}, {40, 5}, {1e9, 1e9}};
-    return kSteps[partition::ReachCurve::step_of(recall)];
+    return kSteps[ReachCurve::step_of(recall)];
 }
 
 // Has the order of the floats. NaN, which only a damaged file gives, lies at one end.
@@ -138,7 +138,7 @@ Status ListSearch::take_passing(const Cell& cell, const uint8_t* entries, size_t
     return {};
 }
 
-Status ListSearch::rank_cells(partition::ListScanner& scanner) {
+Status ListSearch::rank_cells(ListScanner& scanner) {
     for (const Group& group : groups_) {
         if (group.part->file->is_cold()) group.part->file->announce_centres(*group.place);
     }
@@ -148,8 +148,7 @@ Status ListSearch::rank_cells(partition::ListScanner& scanner) {
         Group& group = groups_[cell.group];
         const ListFile& file = *group.part->file;
         if (group.centre == nullptr) {
-            GRAPE_ASSIGN(const partition::CodeList centres,
-                         file.read_centres(*group.place, group.held));
+            GRAPE_ASSIGN(const CodeList centres, file.read_centres(*group.place, group.held));
             group.centre = centres.centre();
             values.clear();
             scanner.scan_all(centres, 0, values, &group.frame);
@@ -164,7 +163,7 @@ Status ListSearch::rank_cells(partition::ListScanner& scanner) {
 }
 
 // Takes the cells in the order of the files, so that those of a group are compared together.
-Status ListSearch::scan(std::span<Ranked> round, partition::Candidates& candidates) {
+Status ListSearch::scan(std::span<Ranked> round, Candidates& candidates) {
     field::RowBitset chosen(static_cast<uint32_t>(cells_.size()));
     for (const Ranked each : round) chosen.set(static_cast<uint32_t>(each));
     const std::vector<uint32_t> places = chosen.list(round.size());
@@ -192,7 +191,7 @@ Status ListSearch::scan(std::span<Ranked> round, partition::Candidates& candidat
             (i + 1 < places.size() && cells_[places[i + 1]].group == cell.group))
             continue;
         const auto list =
-            partition::CodeList::gather(file.layout(), group.place->header, group.centre, entries_);
+            CodeList::gather(file.layout(), group.place->header, group.centre, entries_);
         GRAPE_TRY(candidates.add(list, 0, &group.frame).status());
         entries_.clear();
         views.clear();
@@ -215,7 +214,7 @@ uint64_t ListSearch::rows_before_last(const TopK& top, std::span<const Ranked> d
     return rows;
 }
 
-Status ListSearch::run(const FlatQuery& query, const partition::FindPlace& find, float recall,
+Status ListSearch::run(const FlatQuery& query, const FindPlace& find, float recall,
                        uint64_t results) {
     if (cells_.empty()) return {};
     const uint64_t rows_min = rows_compared(rows_, results, recall);
@@ -225,10 +224,10 @@ Status ListSearch::run(const FlatQuery& query, const partition::FindPlace& find,
                                   static_cast<double>(std::max(results, kResultsMin)));
     const double times = 1 + (patience_for(recall).times - 1) * ease;
     TopK top = query.top->like(static_cast<size_t>(results));
-    const partition::Space& space = groups_.front().part->file->space();
-    partition::Candidates candidates(
-        space, {query.query, &top, query.test, query.stop}, partition::Candidates::Items::others,
-        find, partition::deviations_for(recall) * (recall > 0.995F ? 1 : 0.65 + 0.35 * ease));
+    const Space& space = groups_.front().part->file->space();
+    Candidates candidates(space, {query.query, &top, query.test, query.stop},
+                          Candidates::Items::others, find,
+                          deviations_for(recall) * (recall > 0.995F ? 1 : 0.65 + 0.35 * ease));
     GRAPE_TRY(rank_cells(candidates.scanner()));
     std::vector<Ranked> order = ranks_;
     entries_.reserve(256);

@@ -6,8 +6,8 @@
 #pragma once
 
 #include "core/index/field/row_bitset.h"
+#include "core/index/list/candidates.h"
 #include "core/index/list/list_set.h"
-#include "core/index/partition/candidates.h"
 
 namespace grape::index::list {
 
@@ -29,8 +29,7 @@ class ListSearch {
     uint64_t cells() const { return cells_.size(); }
     uint64_t groups() const { return groups_.size(); }
     // Adds the results to the query's heap. Call it once.
-    base::Status run(const FlatQuery& query, const partition::FindPlace& find, float recall,
-                     uint64_t results);
+    base::Status run(const FlatQuery& query, const FindPlace& find, float recall, uint64_t results);
 
   private:
     struct Group {
@@ -38,7 +37,7 @@ class ListSearch {
         const ListFile::Group* place = nullptr;
         ListFile::Held held = {};
         const uint8_t* centre = nullptr;
-        partition::ListScanner::Frame frame = {};
+        ListScanner::Frame frame = {};
     };
     struct Cell {
         uint32_t first = 0, end = 0;  // from its first selected entry on, in the numbers of the set
@@ -51,8 +50,8 @@ class ListSearch {
     void add_cell(const ListSet::Part& part, uint32_t number, uint32_t first);
     void take_selected(const Cell& cell, const uint8_t* entries, size_t bytes);
     base::Status take_passing(const Cell& cell, const uint8_t* entries, size_t bytes);
-    base::Status rank_cells(partition::ListScanner& scanner);
-    base::Status scan(std::span<Ranked> round, partition::Candidates& candidates);
+    base::Status rank_cells(ListScanner& scanner);
+    base::Status scan(std::span<Ranked> round, Candidates& candidates);
     uint64_t rows_before_last(const TopK& top, std::span<const Ranked> done) const;
 
     const ListSet& lists_;

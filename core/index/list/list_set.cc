@@ -2,70 +2,134 @@
 
 #include <algorithm>
 
+#include "core/base/radix.h"
+
 namespace grape::index::list {
 namespace {
 
 using base::Status;
 
-constexpr uint16_t kNoPart = UINT16_MAX;
+constexpr uint8_t kNoPart = UINT8_MAX;
 
-// For each row: the first part that was written when it had its current vector.
-base::Result<std::vector<uint16_t>> first_parts(std::span<const ListSet::Part> parts,
-                                                std::span<const SegmentView> segments) {
+// For each row: the newest part that has it. Only its entry there can be for its current vector.
+base::Result<std::vector<uint8_t>> newest_parts(std::span<const ListSet::Part> parts,
+                                                uint32_t rows_high) {
     const auto version_of = [](const ListSet::Part& part) { return part.file->facts().version; };
     if (parts.size() >= kNoPart || !std::ranges::is_sorted(parts, {}, version_of))
         return parts.back().file->damaged("the files are not in the order of their versions");
-    std::vector<uint16_t> out;
-    for (const SegmentView& segment : segments) {
-        GRAPE_TRY(for_each_current(segment, [&](uint32_t, const VectorEntry& entry) {
-            if (entry.version > version_of(parts.back())) return Status();
-            if (entry.row >= out.size()) out.resize(size_t{entry.row} + 1, kNoPart);
-            out[entry.row] = static_cast<uint16_t>(
-                std::ranges::lower_bound(parts, entry.version, {}, version_of) - parts.begin());
-            return Status();
+    std::vector<uint8_t> out(rows_high, kNoPart);
+    for (size_t number = 0; number < parts.size(); ++number) {
+        GRAPE_TRY(parts[number].file->for_each_row([&](uint32_t, uint32_t row) {
+            if (row < rows_high) out[row] = static_cast<uint8_t>(number);
         }));
     }
     return out;
 }
 
+// Returns the part that has an entry for this vector, or null.
+ListSet::Part* part_with(const VectorEntry& vector, std::span<ListSet::Part> parts,
+                         std::span<const uint8_t> newest) {
+    const uint8_t number = vector.row < newest.size() ? newest[vector.row] : kNoPart;
+    const bool has = number != kNoPart && vector.version <= parts[number].file->facts().version;
+    return has ? &parts[number] : nullptr;
+}
+
+// For partitions that have all vectors up to a version.
+Status mark_until(uint64_t version, uint64_t newest, SegmentView& segment, uint64_t writer) {
+    if (newest <= version) {
+        for (uint32_t at = 0; at < segment.length; ++at) segment.partitioned.set(at, writer);
+        segment.deleted_partitioned = segment.deleted.count();
+        return {};
+    }
+    return for_each_current(segment, [&](uint32_t position, const VectorEntry& vector) {
+        if (vector.version <= version) segment.partitioned.set(position, writer);
+        return Status();
+    });
+}
+
 }  // namespace
 
-base::Result<ListSet> ListSet::of(std::vector<Part> parts, std::span<const SegmentView> segments) {
-    constexpr uint32_t kRowsAtOnce = 8192;
+base::Result<ListSet> ListSet::of(std::vector<Part> parts, std::span<const SegmentView> segments,
+                                  uint32_t rows_high) {
     if (parts.empty()) return ListSet();
-    GRAPE_ASSIGN(const std::vector<uint16_t> firsts, first_parts(parts, segments));
-    const auto table =
-        std::make_shared<Table>(Table{std::vector(firsts.size(), no_entry),
-                                      field::RowBitset(static_cast<uint32_t>(firsts.size()))});
+    GRAPE_ASSIGN(const std::vector<uint8_t> newest, newest_parts(parts, rows_high));
+    const auto table = std::make_shared<Table>(
+        Table{std::vector(rows_high, no_entry), field::RowBitset(rows_high)});
+    for (const SegmentView& segment : segments) {
+        GRAPE_TRY(for_each_current(segment, [&](uint32_t, const VectorEntry& vector) {
+            if (part_with(vector, parts, newest) != nullptr) table->rows.set(vector.row);
+            return Status();
+        }));
+    }
     uint64_t end = 0;
-    for (Part& part : parts) {
+    for (size_t number = 0; number < parts.size(); ++number) {
+        Part& part = parts[number];
+        GRAPE_DCHECK(part.file->is_packed());
         part.first_entry = static_cast<uint32_t>(end);
+        part.listed = 0;
         end += part.file->entries();
         if (end >= no_entry) return part.file->damaged("there are too many entries");
-    }
-    std::vector<uint32_t> rows;
-    for (size_t number = parts.size(); number-- != 0;) {
-        Part& part = parts[number];
-        part.listed = 0;
-        for (uint32_t first = 0; first < part.file->entries();) {
-            rows.resize(std::min(kRowsAtOnce, part.file->entries() - first));
-            GRAPE_TRY(part.file->read_rows(first, rows));
-            for (const uint32_t row : rows) {
-                const uint32_t entry = part.first_entry + first++;
-                if (row >= firsts.size() || firsts[row] > number || table->rows.test(row)) continue;
-                table->entries[row] = entry;
-                table->rows.set(row);
-                ++part.listed;
-            }
-        }
+        GRAPE_TRY(part.file->for_each_row([&](uint32_t entry, uint32_t row) {
+            if (!table->rows.test(row) || newest[row] != number || table->entries[row] != no_entry)
+                return;
+            table->entries[row] = part.first_entry + entry;
+            ++part.listed;
+        }));
     }
     ListSet out;
     out.parts_ = std::move(parts);
     out.entries_ = table->entries.data();
-    out.rows_ = table->rows.size();
+    out.rows_ = rows_high;
     out.table_ = table;
     out.remove_unused();
     return out;
+}
+
+base::Result<ListSet> ListSet::mark(std::vector<Part> parts, std::span<SegmentView> segments,
+                                    uint32_t rows_high,
+                                    const std::function<uint64_t(const SegmentView&)>& newest) {
+    if (parts.empty()) return ListSet();
+    const ListFacts& last = parts.back().file->facts();
+    const bool has_all =
+        newest && last.complete_files == parts.size() &&
+        std::ranges::all_of(segments, [](const SegmentView& each) { return each.indexed.empty(); });
+    std::vector<uint8_t> numbers;
+    if (!has_all) {
+        GRAPE_ASSIGN(numbers, newest_parts(parts, rows_high));
+    }
+    for (Part& part : parts) part.listed = has_all ? part.file->rows() : 0;
+    const uint64_t writer = base::next_writer();
+    for (SegmentView& segment : segments) {
+        segment.partitioned = {};
+        segment.deleted_partitioned = 0;
+        if (has_all) GRAPE_TRY(mark_until(last.version, newest(segment), segment, writer));
+        if (has_all || segment.unindexed() == 0) continue;
+        GRAPE_TRY(for_each_current(segment, [&](uint32_t position, const VectorEntry& vector) {
+            Part* const part = part_with(vector, parts, numbers);
+            if (part == nullptr || segment.indexed.test(position)) return Status();
+            segment.partitioned.set(position, writer);
+            ++part->listed;
+            return Status();
+        }));
+    }
+    ListSet out;
+    out.parts_ = std::move(parts);
+    out.remove_unused();
+    std::shared_ptr<field::RowBitset> newer;
+    for (auto part = out.parts_.rbegin(); part != out.parts_.rend(); ++part) {
+        GRAPE_DCHECK(!part->file->is_packed());
+        part->newer = newer;
+        if (part + 1 == out.parts_.rend()) break;
+        newer = std::make_shared<field::RowBitset>(newer ? *newer : field::RowBitset(rows_high));
+        GRAPE_TRY(part->file->for_each_row([&newer](uint32_t, uint32_t row) { newer->set(row); }));
+    }
+    return out;
+}
+
+uint64_t ListSet::rows() const {
+    uint64_t sum = 0;
+    for (const Part& part : parts_) sum += part.file->rows();
+    return sum;
 }
 
 void ListSet::remove_unused() {
@@ -109,19 +173,37 @@ Status ListSet::mark_deleted(const SegmentView& segment, uint32_t position, uint
     return {};
 }
 
-Status ListSet::verify(std::span<const SegmentView> segments) const {
+// Partitions may have more vectors than are marked, if a graph had them and is gone.
+Status ListSet::verify(std::span<const SegmentView> segments, uint32_t rows_high) const {
+    if (empty()) return {};
     for (const Part& part : parts_) GRAPE_TRY(part.file->verify());
-    GRAPE_ASSIGN(const ListSet again, of(parts_, segments));
-    uint64_t wrong = again.listed() != listed() ? 1 : 0;
-    for (uint32_t row = 0; row < std::max(rows_, again.rows_); ++row)
-        wrong += (entry_of(row) == no_entry) != (again.entry_of(row) == no_entry) ? 1 : 0;
+    uint64_t wrong = 0;
+    if (parts_.front().file->is_packed()) {
+        GRAPE_ASSIGN(const ListSet again, of(parts_, segments, rows_high));
+        wrong += again.listed() != listed() ? 1 : 0;
+        for (uint32_t row = 0; row < std::max(rows_, rows_high); ++row)
+            wrong += (entry_of(row) == no_entry) != (again.entry_of(row) == no_entry) ? 1 : 0;
+    } else {
+        std::vector<SegmentView> again(segments.begin(), segments.end());
+        GRAPE_TRY(mark(parts_, again, rows_high).status());
+        for (size_t i = 0; i < again.size(); ++i) {
+            uint32_t deleted = 0;
+            for (uint32_t at = 0; at < segments[i].length; ++at) {
+                if (!segments[i].partitioned.test(at) || again[i].partitioned.test(at)) continue;
+                deleted += segments[i].deleted.test(at) ? 1 : 0;
+                wrong += segments[i].deleted.test(at) ? 0 : 1;
+            }
+            wrong += deleted != segments[i].deleted_partitioned ? 1 : 0;
+        }
+    }
     return wrong == 0 ? Status()
                       : parts_.back().file->damaged(base::cat(wrong, " flags are wrong"));
 }
 
 size_t ListSet::heap_bytes() const {
     size_t sum = rows_ * sizeof(uint32_t) + rows_ / 8;
-    for (const Part& part : parts_) sum += part.file->heap_bytes();
+    for (const Part& part : parts_)
+        sum += part.file->heap_bytes() + (part.newer ? part.newer->heap_bytes() : 0);
     return sum;
 }
 

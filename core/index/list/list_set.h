@@ -1,5 +1,6 @@
-// ListSet: the list files of one named vector in a snapshot, and where the entry of each row is. It
-// grows by files that add rows or take them over from older files.
+// ListSet: the list files of one named vector in a snapshot that have one layout. It grows by files
+// that add rows or take them over from older files. For packed entries it knows where that of each
+// row is. Partitions instead mark the positions of their vectors, and leave out those of the graph.
 //
 // Invariant: a row is *listed* only if its entry is for its current vector.
 // Immutable once it is part of a snapshot. Before that, not thread-safe.
@@ -18,16 +19,29 @@ class ListSet {
         std::shared_ptr<const ListFile> file;
         uint32_t id = 0;           // segment id in its record
         uint32_t first_entry = 0;  // entries are numbered through all parts
-        uint32_t listed = 0;       // rows that use its entries
+        uint32_t listed = 0;       // rows that use its entries; for partitions, at most so many
+        std::shared_ptr<const field::RowBitset> newer =
+            {};  // the rows of later partitions, or null
     };
 
     // The oldest part comes first. Reads all rows of the parts and of the segments, and leaves out
     // the parts without listed rows.
-    static base::Result<ListSet> of(std::vector<Part> parts, std::span<const SegmentView> segments);
+    static base::Result<ListSet> of(std::vector<Part> parts, std::span<const SegmentView> segments,
+                                    uint32_t rows_high);
+    // The same for partitions. `newest` may give for each segment a version that none of its
+    // vectors exceeds, which can save reading nearly all of that.
+    static base::Result<ListSet> mark(
+        std::vector<Part> parts, std::span<SegmentView> segments, uint32_t rows_high,
+        const std::function<uint64_t(const SegmentView&)>& newest = {});
 
     std::span<const Part> parts() const { return parts_; }
     bool empty() const { return parts_.empty(); }
-    void set_last_id(uint32_t id) { parts_.back().id = id; }
+    // Gives the last part an id if it has none.
+    void name_new(uint32_t id) {
+        if (!empty() && parts_.back().id == 0) parts_.back().id = id;
+    }
+    // The number of the rows of all files.
+    uint64_t rows() const;
     uint32_t entry_of(uint32_t row) const {
         return row < rows_ && (outdated_.empty() || !outdated_.test(row)) ? entries_[row]
                                                                           : no_entry;
@@ -41,12 +55,12 @@ class ListSet {
     uint32_t listed() const;
     bool is_by_tenant() const { return parts_.back().file->facts().field != ListFacts::no_field; }
     bool is_damaged() const;
-    // Notes that the vector at a position was deleted or replaced.
+    // Notes that the vector of a packed entry was deleted or replaced.
     base::Status mark_deleted(const SegmentView& segment, uint32_t position, uint64_t writer);
     // Removes the parts whose rows are all gone.
     void remove_unused();
     // Reads all files again, and checks which rows are listed.
-    base::Status verify(std::span<const SegmentView> segments) const;
+    base::Status verify(std::span<const SegmentView> segments, uint32_t rows_high) const;
     size_t heap_bytes() const;
 
   private:

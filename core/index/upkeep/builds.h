@@ -4,7 +4,7 @@
 // Threads: one build per database at a time.
 #pragma once
 
-#include "core/index/partition/partition_builder.h"
+#include "core/index/list/list_builder.h"
 #include "core/index/upkeep/upkeep.h"
 
 namespace grape::index::upkeep {
@@ -15,20 +15,24 @@ namespace grape::index::upkeep {
 // Memory: GraphBuilder::memory() and GraphVectors::bytes_per_vector.
 base::Status build_graph(Host& host);
 
-// A large build registers each slice that has more vectors than the current partitions, so that
-// searches gain at once and a restart continues from there. `erases`: deleted vectors must leave no
-// trace. `is_shown`: it reports its progress.
+// Appends a file to the partitions. A large build registers its file several times as it grows, so
+// that searches gain at once and a restart continues from there. `erases`: deleted vectors must
+// leave no trace. `is_shown`: it reports its progress.
 base::Status build_partitions(Host& host, bool erases, bool is_shown);
 
 // Appends files to the lists; a large build by tenants several, so that a restart continues from
 // there. With `anew`, only files of the current version stay.
 base::Status build_lists(Host& host, bool anew);
 
-// The options of a build, except `vector_id`, `rows_high` and `progress`. `memory` reserves its
-// memory.
-base::Result<partition::PartitionOptions> partition_options(const Host& host,
-                                                            base::MemoryHold& memory);
+// Calls `build` with the newest state, and reserves its memory. If an older file turns out to be
+// damaged, it calls it again.
+using ListBuild =
+    std::function<base::Status(const Current&, const list::BuildOptions&, bool is_first)>;
+base::Status run_list_build(Host& host, bool is_shown, const ListBuild& build);
+// Finishes the file, and opens it.
+base::Result<std::shared_ptr<list::ListFile>> open_lists(const Host& host, const Current& vector,
+                                                         NewFile& file);
 // `vector` must outlive the result.
-partition::FindPlace places_of(const Current& vector);
+list::FindPlace places_of(const Current& vector);
 
 }  // namespace grape::index::upkeep

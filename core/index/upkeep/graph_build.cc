@@ -332,24 +332,26 @@ Status GraphBuild::write() {
 }
 
 Status GraphBuild::enter() {
-    const base::MutexLock lock(host_.register_mutex);
-    GRAPE_ASSIGN(const Current now, host_.current());
-    if (now.vectors == nullptr) return {};
-    dense::GraphState graph{segment_};
     // A graph that has caught up is followed by no other one for this reason.
     const bool catches_up =
         segments().parts().graph && segments().parts().graph->lags &&
         count_unindexed(segments()) * 100 <= segments().current() * kUnindexedPercentLarge;
-    graph.lags = !catches_up && now.version != vector_.version;
-    IndexMarks marks;
-    GRAPE_TRY(marks.make(host_, now, std::move(graph), std::nullopt));
-    const auto place = [&](dense::IndexedVectors& newest, uint32_t id, uint64_t writer) -> Status {
-        GRAPE_TRY(marks.apply(newest, id, writer));
-        if (newest.parts().partitions && count_partitioned(newest) == 0) newest.drop_partitions();
-        newest.parts().draft.reset();
+    const auto add = [&](const Current& now, dense::IndexedVectors& copy) -> Status {
+        dense::GraphState graph{segment_};
+        graph.lags = !catches_up && now.version != vector_.version;
+        copy.drop_graph();
+        GRAPE_TRY(dense::mark_indexed(graph, copy.all, now.rows_high));
+        copy.parts().graph = std::move(graph);
+        copy.parts().draft.reset();
+        const std::span<const list::ListSet::Part> old = copy.parts().partitions.parts();
+        Result<list::ListSet> left =
+            list::ListSet::mark({old.begin(), old.end()}, copy.all, now.rows_high);
+        // Their damage must not cost the graph.
+        if (!left.ok()) copy.drop_partitions();
+        if (left.ok()) copy.parts().partitions = std::move(left).value();
         return {};
     };
-    GRAPE_TRY(file_->enter(place).status());
+    GRAPE_TRY(enter_index(host_, *file_, true, add));
     *segments().is_searched = false;
     return {};
 }

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/index/partition/partition_builder.h"
+#include "core/index/list/list_builder.h"
 #include "core/index/upkeep/graph_draft.h"
 #include "core/index/upkeep/graph_vectors.h"
 
@@ -23,12 +23,12 @@ uint64_t graph_vectors_min(const dense::Sizes& sizes, const dense::Settings& set
 }
 
 bool can_partition(const dense::Settings& settings) {
-    return settings.kind == vector::VectorKind::dense && partition::Space::suits(settings.shape);
+    return settings.kind == vector::VectorKind::dense && list::Space::suits(settings.shape);
 }
 
 // Qdrant's users turn off the index of multi-vectors that only rank the results of a prefetch.
 bool has_token_index(const dense::Settings& settings) {
-    return settings.kind == vector::VectorKind::multi && partition::Space::suits(settings.shape) &&
+    return settings.kind == vector::VectorKind::multi && list::Space::suits(settings.shape) &&
            !settings.is_turned_off;
 }
 
@@ -119,19 +119,23 @@ bool IndexChoice::are_partitions_due(uint64_t percent) const {
         if (!segment.data->in_file() && !flushes) continue;
         uncovered += replaces ? segment.current() : segment.uncovered();
     }
-    if (parts.partitions) {
-        const partition::PartitionIndex& index = *parts.partitions->index;
-        const uint64_t outdated = count_outdated(segments);
-        if (index.is_damaged() || outdated * 5 > index.count()) return true;
-        if (percent == 0 && (uncovered + outdated != 0 || index.facts().has_traces)) return true;
-    }
+    if (are_partitions_worn()) return true;
+    const std::span<const list::ListSet::Part> files = parts.partitions.parts();
+    if (percent == 0 && !files.empty() &&
+        (uncovered + count_outdated(segments) != 0 || files.size() > 1 ||
+         files[0].file->has_traces()))
+        return true;
     const uint64_t least = sizes.partition_vectors_min / (has_large_graph(sizes, parts) ? 2 : 1);
-    const uint64_t width = partition::vectors_per_row(segments.all, settings.dense_bytes());
+    const uint64_t width = list::vectors_per_row(segments.all, settings.dense_bytes());
     const bool is_loading = percent == kUnindexedPercentBusy && !*segments.is_searched;
-    const uint64_t part = is_multi ? (is_loading ? 4 : 64) : parts.graph ? 40 : 20;
+    const uint64_t part = is_loading ? 4 : 64;
     return vectors * width >= graph_vectors_min(sizes, settings, percent == 0) &&
            vectors >= least / 64 && uncovered * width >= least &&
            uncovered >= count_partitioned(segments) / part;
+}
+
+bool IndexChoice::are_partitions_worn() const {
+    return parts.partitions.is_damaged() || count_outdated(segments) * 5 > parts.partitions.rows();
 }
 
 bool IndexChoice::is_worn(const list::ListSet::Part& part) const {
@@ -181,11 +185,11 @@ bool IndexChoice::is_graph_obsolete(bool erases) const {
 }
 
 bool IndexChoice::are_partitions_obsolete() const {
-    if (!parts.partitions) return false;
-    const partition::PartitionIndex& index = *parts.partitions->index;
+    if (parts.partitions.empty()) return false;
+    const list::ListFile& index = *parts.partitions.parts().front().file;
     if (index.is_multi() && !has_token_index(settings)) return true;
     return count_outdated(segments) != 0 &&
-           count_partitioned(segments) * (index.entries() / index.count()) <=
+           count_partitioned(segments) * (index.entries() / index.rows()) <=
                sizes.partition_vectors_min / 4;
 }
 
@@ -199,7 +203,8 @@ bool IndexChoice::is_draft_obsolete() const {
     if (parts.draft == nullptr) return false;
     const DraftKind kind = kind_of_draft(*parts.draft);
     return kind == DraftKind::tenants ||
-           !(kind == DraftKind::graph ? is_graph_due(0) : is_graph_replaced());
+           !(kind == DraftKind::graph ? is_graph_due(0)
+                                      : has_only_partitions() && are_partitions_due(0));
 }
 
 }  // namespace grape::index::upkeep

@@ -33,11 +33,12 @@ struct IndexChoice {
     // Whether the next partitions take all vectors, and the graph ends when they are complete.
     bool is_graph_replaced() const;
     // Whether the vectors in files that no index has are at least `partition_vectors_min` (half as
-    // many next to a large graph), and a small part of the partitioned ones. A multi-vector counts
-    // as all its vectors, and new ones are due earlier once they are searched, because they have no
-    // codes. Partitions are also due if they are damaged, or a fifth of their entries is outdated.
-    // With 0 percent, one vector or entry is enough for existing ones.
+    // many next to a large graph), and a part of the partitioned ones, which is larger during a
+    // bulk load. A multi-vector counts as all its vectors. Worn partitions are also due. With 0
+    // percent, one vector, entry or further file is enough for existing ones.
     bool are_partitions_due(uint64_t percent) const;
+    // Whether they are damaged, or a fifth of their entries is outdated.
+    bool are_partitions_worn() const;
     // Whether vectors in memory are flushed for partitions, because no graph will take them.
     bool has_only_partitions() const;
     // Whether the lists lack more than a small part of the vectors that they are for, or have a

@@ -1,9 +1,7 @@
-// IndexMarks: which vectors a new graph or new partitions have. Reading all entries takes long, so
-// the marks are made from a snapshot while commits continue, and then moved to the newest state in
-// the commit queue. Host::register_mutex must be locked from the first step to the last, so
-// that no file is added or removed.
+// Registers a new index. Finding its vectors takes long, so that is done in a snapshot while
+// commits continue. The commit queue then only repeats their deletions.
 //
-// Not thread-safe: belongs to one build.
+// Threads: one build per database at a time.
 #pragma once
 
 #include "core/index/dense/parts.h"
@@ -11,19 +9,11 @@
 
 namespace grape::index::upkeep {
 
-class IndexMarks {
-  public:
-    // `graph` or `partitions` replace the index of that kind. With `ends_graph`, partitions replace
-    // both.
-    base::Status make(const Host& host, const Current& vector,
-                      std::optional<dense::GraphState> graph,
-                      std::optional<dense::PartitionState> partitions, bool ends_graph = false);
-    // Gives `now` the marks and the new index, whose id is `id`.
-    base::Status apply(dense::IndexedVectors& now, uint32_t id, uint64_t writer) const;
+// Gives a copy of the newest vectors the new index, with the id 0, and its marks.
+using AddIndex = std::function<base::Status(const Current& now, dense::IndexedVectors& copy)>;
 
-  private:
-    dense::IndexedVectors marked_;
-    bool has_new_graph_ = false;
-};
+// `covers`: the index changes which vectors searches must scan. The file gets no record if the
+// vector was deleted meanwhile, or if the copy has no use for it.
+base::Status enter_index(const Host& host, NewFile& file, bool covers, const AddIndex& add);
 
 }  // namespace grape::index::upkeep

@@ -3,6 +3,7 @@
 #include "core/index/list/list_builder.h"
 #include "core/index/upkeep/builds.h"
 #include "core/index/upkeep/graph_choice.h"
+#include "core/index/upkeep/index_marks.h"
 
 namespace grape::index::upkeep {
 namespace {
@@ -91,64 +92,37 @@ Result<GroupedRows> group_rows(const Host& host, RowBitset left) {
     return out;
 }
 
-// Adds the file, and removes the parts in `replaced`. The listed rows are found in a snapshot while
-// commits continue, as in index_marks.h.
+// Adds the file, and removes the parts in `replaced`.
 Status enter_lists(const Host& host, NewFile& out, const std::shared_ptr<const ListFile>& file,
                    const std::set<uint32_t>& replaced) {
-    const base::MutexLock lock(host.register_mutex);
-    GRAPE_ASSIGN(const Current seen, host.current());
-    if (seen.vectors == nullptr) return {};
-    std::vector<ListSet::Part> parts;
-    for (const ListSet::Part& part : seen.vectors->parts().lists.parts()) {
-        if (!replaced.contains(part.id) && !part.file->is_damaged()) parts.push_back(part);
-    }
-    parts.push_back({file});
-    GRAPE_ASSIGN(const ListSet lists, ListSet::of(std::move(parts), seen.vectors->all));
-    if (lists.empty() || lists.parts().back().file != file) return {};  // all its rows have changed
-    const auto place = [&](dense::IndexedVectors& now, uint32_t id, uint64_t writer) -> Status {
-        now.parts().lists = lists;
-        now.parts().lists.set_last_id(id);
-        for (const SegmentView& segment : now.all) {
-            const SegmentView* const same = seen.vectors->find(segment.data->id());
-            if (same == nullptr || same->deleted.count() == segment.deleted.count()) continue;
-            for (uint32_t at = 0; at < same->length; ++at) {
-                if (!segment.deleted.test(at) || same->deleted.test(at)) continue;
-                GRAPE_TRY(now.parts().lists.mark_deleted(segment, at, writer));
-            }
+    const auto add = [&](const Current& now, dense::IndexedVectors& copy) -> Status {
+        std::vector<ListSet::Part> parts;
+        for (const ListSet::Part& part : copy.parts().lists.parts()) {
+            if (!replaced.contains(part.id) && !part.file->is_damaged()) parts.push_back(part);
         }
+        parts.push_back({file});
+        GRAPE_ASSIGN(copy.parts().lists, ListSet::of(std::move(parts), copy.all, now.rows_high));
         return {};
     };
-    GRAPE_TRY(out.enter(place).status());
-    return {};
+    return enter_index(host, out, false, add);
 }
 
 // Writes the tenants whose rows lie between `bounds`. In memory, small tenants gain nothing from
 // groups of their own, and other filters would need tables for each.
-Result<std::shared_ptr<ListFile>> write_file(const Host& host, const Current& vector, NewFile& file,
-                                             std::span<const uint32_t> rows,
-                                             std::span<const uint32_t> bounds,
-                                             list::ListFacts facts,
-                                             const partition::PartitionOptions& options) {
-    constexpr uint32_t kColdTenantRowsMin = 256, kTenantRowsMin = 4096;
-    const FlatShape shape = vector.settings.shape;
-    const storage::Placement placement = vector.settings.placement;
+Status write_tenants(list::ListBuilder& builder, const Current& vector, NewFile& file,
+                     std::span<const uint32_t> rows, std::span<const uint32_t> bounds) {
+    const uint32_t rows_min = vector.settings.is_cold() ? 256 : 4096;
     GRAPE_ASSIGN(storage::BlobWriter* const out, file.create());
-    list::ListBuilder builder(
-        *out, shape, places_of(vector), options,
-        placement == storage::Placement::cold ? kColdTenantRowsMin : kTenantRowsMin);
-    for (size_t i = 1; i < bounds.size(); ++i) {
-        GRAPE_TRY(builder.add(rows.subspan(bounds[i - 1], bounds[i] - bounds[i - 1])));
-    }
-    GRAPE_TRY(builder.finish(facts));
-    GRAPE_ASSIGN(const storage::BlobIdentity written, file.finish());
-    GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob, host.open(written, placement));
-    return ListFile::open(std::move(blob), options.vector_id, shape);
+    list::ListWriter writer = builder.writer(*out);
+    for (size_t i = 1; i < bounds.size(); ++i)
+        GRAPE_TRY(builder.add_tenant(writer, rows.subspan(bounds[i - 1], bounds[i] - bounds[i - 1]),
+                                     rows_min));
+    GRAPE_TRY(builder.end_tenants(writer));
+    return writer.finish(vector.settings.id, {vector.settings.tenant_field, vector.checkpoint});
 }
 
-Status append_lists(Host& host, bool anew, partition::PartitionOptions options) {
-    Progress& counts = host.progress;
-    GRAPE_ASSIGN(const Current vector, host.current());
-    if (vector.vectors == nullptr) return {};
+Status append_lists(Host& host, const Current& vector, const list::BuildOptions& options,
+                    bool anew) {
     const IndexChoice choice{host.sizes, vector};
     GRAPE_ASSIGN(RowBitset rows, rows_to_write(choice, {}));
     const std::set<uint32_t> replaced = parts_to_replace(choice, rows.count(), anew);
@@ -157,19 +131,16 @@ Status append_lists(Host& host, bool anew, partition::PartitionOptions options) 
     }
     if (!rows.any()) return {};
     GRAPE_ASSIGN(const GroupedRows grouped, group_rows(host, std::move(rows)));
-    options.vector_id = vector.settings.id;
-    counts.building = grouped.rows.size();
+    host.progress.building = grouped.rows.size();
+    list::ListBuilder builder(vector.settings.shape, list::Layout::packed, places_of(vector),
+                              options);
     const uint64_t slice =
         std::max<uint64_t>(4 * host.sizes.draft_nodes_min, choice.vectors / 8 + 1);
     for (auto first = grouped.bounds.begin(); first + 1 != grouped.bounds.end();) {
         const auto last = std::lower_bound(first + 1, grouped.bounds.end() - 1, *first + slice);
-        options.progress = [&counts, before = *first](uint64_t done, uint64_t) {
-            counts.building_linked = before + done;
-        };
         const std::unique_ptr<NewFile> out = host.new_file();
-        GRAPE_ASSIGN(const auto file,
-                     write_file(host, vector, *out, grouped.rows, {first, last + 1},
-                                {choice.settings.tenant_field, vector.checkpoint}, options));
+        GRAPE_TRY(write_tenants(builder, vector, *out, grouped.rows, {first, last + 1}));
+        GRAPE_ASSIGN(const std::shared_ptr<ListFile> file, open_lists(host, vector, *out));
         const bool is_last = last + 1 == grouped.bounds.end();
         GRAPE_TRY(enter_lists(host, *out, file, is_last ? replaced : std::set<uint32_t>()));
         first = last;
@@ -180,13 +151,41 @@ Status append_lists(Host& host, bool anew, partition::PartitionOptions options) 
 }  // namespace
 
 Status build_lists(Host& host, bool anew) {
+    return run_list_build(host, true,
+                          [&](const Current& vector, const list::BuildOptions& options, bool) {
+                              return append_lists(host, vector, options, anew);
+                          });
+}
+
+Status run_list_build(Host& host, bool is_shown, const ListBuild& build) {
+    // A graph build that has paused for this one may use a part of the budget.
+    const base::MemoryBudget& budget = host.build_memory;
+    const list::BuildOptions options{
+        std::min(host.sizes.partition_build_bytes_max,
+                 budget.bytes_max() - std::min(budget.used(), budget.bytes_max())),
+        [&host] { return host.is_awaited() ? host.cores : 1; }, host.stop,
+        [&host, is_shown](uint64_t rows) {
+            if (is_shown) host.progress.building_linked = rows;
+        }};
     base::MemoryHold memory(host.build_memory);
-    GRAPE_ASSIGN(const partition::PartitionOptions options, partition_options(host, memory));
-    Status built = append_lists(host, anew, options);
-    // An older file may have turned out to be damaged.
-    if (built.code() == base::Code::corrupt) built = append_lists(host, anew, options);
-    host.progress.building = host.progress.building_linked = 0;
-    return built;
+    GRAPE_TRY(memory.grow(options.memory_bytes, "partitions"));
+    Status built;
+    for (const bool is_first : {true, false}) {
+        GRAPE_ASSIGN(const Current vector, host.current());
+        built = vector.vectors != nullptr ? build(vector, options, is_first) : Status();
+        if (is_shown) host.progress.building = host.progress.building_linked = 0;
+        if (built.code() != base::Code::corrupt) break;
+    }
+    // Without `stop`, the vector was deleted.
+    return built.code() == base::Code::cancelled && !host.stop() ? Status() : built;
+}
+
+Result<std::shared_ptr<ListFile>> open_lists(const Host& host, const Current& vector,
+                                             NewFile& file) {
+    GRAPE_ASSIGN(const storage::BlobIdentity written, file.finish());
+    GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob,
+                 host.open(written, vector.settings.placement));
+    return ListFile::open(std::move(blob), vector.settings.id, vector.settings.shape);
 }
 
 }  // namespace grape::index::upkeep

@@ -1,151 +1,256 @@
+#include "core/index/list/partition_measure.h"
+#include "core/index/list/token_measure.h"
 #include "core/index/upkeep/builds.h"
 #include "core/index/upkeep/graph_choice.h"
 #include "core/index/upkeep/graph_draft.h"
 #include "core/index/upkeep/index_marks.h"
 
 namespace grape::index::upkeep {
+namespace {
 
 using base::Result;
 using base::Status;
+using field::RowBitset;
+using list::ListFile;
+using list::ListSet;
 
-namespace {
+// Writes one file for the new vectors and for those of the newest files. It keeps the centres and
+// the entries of the oldest of these files if they still suit the vectors. If the new entries do
+// not fit into the memory, it adds them in *slices*, and writes the file again for each.
+class PartitionBuild {
+  public:
+    PartitionBuild(Host& host, const Current& vector, const list::BuildOptions& options,
+                   bool erases)
+        : host_(host),
+          vector_(vector),
+          memory_bytes_(options.memory_bytes),
+          erases_(erases),
+          builder_(vector.settings.shape, list::Layout::blocks, places_of(vector), options) {}
 
-using partition::PartitionBuilder;
-using partition::PartitionIndex;
+    // Returns the number of the rows to encode, or nothing if there is nothing to write.
+    Result<std::optional<uint64_t>> prepare(bool may_resume);
+    Status run();
+
+  private:
+    size_t count_staying() const;
+    Status choose_rows(std::span<const ListSet::Part> replaced);
+    Status try_extending(const std::shared_ptr<const ListFile>& old);
+    Status write_slice(std::span<const list::Place> places);
+    bool keeps_curve(const ListFile& file) const;
+    Result<list::ReachCurve> measure(const ListFile& file,
+                                     std::span<const list::Place> added) const;
+    Status enter(const std::shared_ptr<const ListFile>& file);
+
+    Host& host_;
+    const Current& vector_;
+    const uint64_t memory_bytes_;
+    const bool erases_;
+    const IndexChoice choice_{host_.sizes, vector_};
+    const bool ends_graph_ = choice_.is_graph_replaced();
+    const std::span<const ListSet::Part> parts_ = choice_.parts.partitions.parts();
+    list::ListBuilder builder_;
+    const std::unique_ptr<NewFile> out_ = host_.new_file();
+    size_t staying_ = 0;                    // the first parts
+    RowBitset wanted_{vector_.rows_high};   // the rows of the finished file
+    uint64_t replaced_rows_ = 0;            // those among them that the other parts have
+    std::shared_ptr<const ListFile> base_;  // to extend: an old file, a draft or the last slice
+    RowBitset kept_{vector_.rows_high};     // the wanted rows whose entries it has
+    list::Centres centres_;
+    list::ListFacts facts_{.version = vector_.checkpoint, .layout = list::Layout::blocks};
+};
+
+// Each file adds to the time of a search, and copying entries is far cheaper than making them. So
+// only a far larger file stays. Searches of multi-vectors need all entries in one.
+size_t PartitionBuild::count_staying() const {
+    constexpr uint64_t kTimesLarger = 8;
+    if (erases_ || ends_graph_ || !vector_.settings.is_dense() || choice_.are_partitions_worn())
+        return 0;
+    uint64_t added = 0;
+    for (const SegmentView& segment : choice_.segments.all)
+        added += segment.data->in_file() ? segment.uncovered() : 0;
+    size_t staying = parts_.size();
+    while (staying != 0 && parts_[staying - 1].file->rows() <= kTimesLarger * added)
+        added += parts_[--staying].file->rows();
+    return staying;
+}
+
+Status PartitionBuild::choose_rows(std::span<const ListSet::Part> replaced) {
+    RowBitset moved(vector_.rows_high);
+    for (const ListSet::Part& part : staying_ == 0 ? replaced.first(0) : replaced)
+        GRAPE_TRY(part.file->for_each_row([&moved](uint32_t, uint32_t row) { moved.set(row); }));
+    for (const SegmentView& segment : choice_.segments.all) {
+        if (segment.unindexed() == 0 && !ends_graph_) continue;
+        if (host_.stop()) return Status::make_cancelled("lists: stopped");
+        GRAPE_TRY(for_each_current(segment, [&](uint32_t position, const VectorEntry& entry) {
+            const bool has_entry = segment.partitioned.test(position);
+            const bool stays = has_entry ? staying_ != 0 && !moved.test(entry.row)
+                                         : !ends_graph_ && segment.indexed.test(position);
+            if (stays || entry.version > facts_.version) return Status();
+            wanted_.set(entry.row);
+            replaced_rows_ += has_entry ? 1 : 0;
+            return Status();
+        }));
+    }
+    return {};
+}
+
+// Sets `base_` if the centres of the file are good enough.
+Status PartitionBuild::try_extending(const std::shared_ptr<const ListFile>& old) {
+    if (old == nullptr || base_ != nullptr || old->is_damaged()) return {};
+    const list::ListFacts& facts = old->facts();
+    const uint64_t all = wanted_.count();
+    if (all > uint64_t{2} * facts.clustered || all < facts.clustered / 4 ||
+        old->crowding() > 2 * facts.crowding || facts.version > facts_.version ||
+        centres_bytes(old->space(), old->partitions()) > memory_bytes_ / 3 * 2)
+        return {};
+    RowBitset has(vector_.rows_high), kept(vector_.rows_high);
+    GRAPE_TRY(old->for_each_row([&has](uint32_t, uint32_t row) { has.set(row); }));
+    has.and_with(wanted_);
+    for (const SegmentView& segment : choice_.segments.all) {
+        if (segment.unindexed() == 0 && !ends_graph_) continue;
+        GRAPE_TRY(for_each_current(segment, [&](uint32_t, const VectorEntry& entry) {
+            if (entry.version <= facts.version && has.test(entry.row)) kept.set(entry.row);
+            return Status();
+        }));
+    }
+    // The centres of an unfinished file are also shaped by the vectors that it still lacks.
+    const bool has_traces = facts.has_traces || kept.count() != old->rows() ||
+                            (old->has_traces() && facts.version != vector_.version);
+    if (has_traces && erases_) return {};
+    GRAPE_ASSIGN(centres_, old->read_all_centres());
+    base_ = old;
+    kept_ = std::move(kept);
+    facts_.has_traces = has_traces;
+    facts_.clustered = facts.clustered;
+    facts_.crowding = facts.crowding;
+    return {};
+}
+
+Result<std::optional<uint64_t>> PartitionBuild::prepare(bool may_resume) {
+    for (const ListSet::Part& part : parts_) {
+        if (!part.file->is_damaged()) continue;
+        host_.warn(base::cat("file ", part.file->blob().identity().file_number,
+                             " is damaged; the partitions will be rebuilt"));
+    }
+    staying_ = count_staying();
+    const std::span<const ListSet::Part> replaced = parts_.subspan(staying_);
+    GRAPE_TRY(choose_rows(replaced));
+    if (!wanted_.any()) return std::optional<uint64_t>();
+    if (may_resume) GRAPE_TRY(try_extending(open_partition_draft(host_, vector_)));
+    if (!replaced.empty()) GRAPE_TRY(try_extending(replaced.front().file));
+    const bool is_same = replaced.size() == 1 && base_ == replaced.front().file &&
+                         base_->rows() == replaced_rows_ && kept_ == wanted_ &&
+                         kept_.count() == replaced_rows_;
+    return is_same ? std::nullopt : std::optional<uint64_t>(wanted_.count() - kept_.count());
+}
+
+Status PartitionBuild::run() {
+    const size_t vector_bytes = vector_.settings.dense_bytes();
+    if (base_ == nullptr) {
+        facts_.clustered = wanted_.count();
+        GRAPE_ASSIGN(centres_, builder_.cluster(wanted_, list::vectors_per_row(choice_.segments.all,
+                                                                               vector_bytes)));
+    }
+    std::vector<list::Place> places;
+    uint64_t entries = 0;
+    for (const SegmentView& segment : choice_.segments.all) {
+        if (segment.unindexed() == 0 && !ends_graph_) continue;
+        const uint64_t width = list::vectors_per_row({&segment, 1}, vector_bytes);
+        GRAPE_TRY(
+            for_each_current(segment, [&](uint32_t position, const VectorEntry& entry) -> Status {
+                if (!wanted_.test(entry.row) || kept_.test(entry.row)) return {};
+                if (entries >= builder_.entries_max()) {
+                    GRAPE_TRY(write_slice(places));
+                    places.clear();
+                    entries = 0;
+                }
+                places.push_back({segment.data.get(), position, entry.row});
+                entries += width;
+                return {};
+            }));
+    }
+    return write_slice(places);
+}
+
+Status PartitionBuild::write_slice(std::span<const list::Place> places) {
+    if (const Result<Current> now = host_.current(); now.ok() && now->vectors == nullptr)
+        return Status::make_cancelled("lists: the vector was deleted");
+    GRAPE_ASSIGN(storage::BlobWriter* const out, out_->create());
+    list::ListWriter writer = builder_.writer(*out);
+    GRAPE_TRY(builder_.write(writer, centres_, places, {base_.get(), &kept_}));
+    for (const list::Place& place : places) kept_.set(place.row);
+    const bool is_done = kept_ == wanted_;
+    if (!vector_.settings.is_dense()) facts_.multi_vectors = kept_.count();
+    if (is_done && (ends_graph_ || !choice_.parts.graph))
+        facts_.complete_files = static_cast<uint16_t>(staying_ + 1);
+    GRAPE_TRY(writer.finish(vector_.settings.id, facts_, kept_));
+    GRAPE_ASSIGN(const std::shared_ptr<ListFile> file, open_lists(host_, vector_, *out_));
+    // Until a slice is better than what it replaces, it only serves a restart.
+    const bool enters = is_done || (!ends_graph_ && file->rows() > replaced_rows_);
+    if (enters) {
+        GRAPE_ASSIGN(const list::ReachCurve curve,
+                     keeps_curve(*file) ? base_->curve() : measure(*file, places));
+        file->set_curve(curve);
+    }
+    base_ = file;
+    if (enters) return enter(file);
+    if (!choice_.has_only_partitions()) return {};  // the draft may be that of a graph
+    return enter_draft(*out_, {.blob = file->blob().identity(), .checkpoint = facts_.version});
+}
 
 // A measurement takes longer than a small extension, and searches scan the new vectors meanwhile.
 // So partitions next to a graph, and those of multi-vectors, are measured again only whenever they
 // have grown by half.
-bool keeps_curve(const PartitionIndex& old, const PartitionIndex& now) {
-    const partition::PartitionFacts &before = old.facts(), &after = now.facts();
-    uint64_t next = after.clustered;
-    while (next <= old.count()) next += next / 2 + 1;
-    return (after.versions.after != 0 || now.is_multi()) && before.clustered == after.clustered &&
-           old.count() < now.count() && now.count() > after.clustered && now.count() < next;
+bool PartitionBuild::keeps_curve(const ListFile& file) const {
+    if (staying_ == parts_.size() || base_ != parts_[staying_].file) return false;
+    uint64_t next = facts_.clustered;
+    while (next <= base_->rows()) next += next / 2 + 1;
+    return ((choice_.parts.graph && !ends_graph_) || file.is_multi()) &&
+           base_->rows() < file.rows() && file.rows() > facts_.clustered && file.rows() < next;
 }
 
-class PartitionBuild {
-  public:
-    PartitionBuild(Host& host, Current vector)
-        : host_(host),
-          vector_(std::move(vector)),
-          ends_graph_(IndexChoice{host.sizes, vector_}.is_graph_replaced()) {}
-
-    Status run(partition::PartitionOptions options, bool may_resume);
-
-  private:
-    Status write(PartitionBuilder& builder);
-    Status enter(PartitionBuilder& builder);
-
-    Host& host_;
-    const std::unique_ptr<NewFile> file_ = host_.new_file();
-    const Current vector_;
-    const bool ends_graph_;
-    std::shared_ptr<PartitionIndex> index_;  // of the last slice
-};
-
-Status PartitionBuild::run(partition::PartitionOptions options, bool may_resume) {
-    dense::IndexedVectors segments = *vector_.vectors;
-    if (ends_graph_) segments.drop_graph();
-    const auto old = segments.parts().partitions ? segments.parts().partitions->index : nullptr;
-    if (old != nullptr && old->is_damaged()) {
-        host_.warn(base::cat("file ", old->blob().identity().file_number,
-                             " is damaged; the partitions will be rebuilt"));
-    }
-    const auto draft = ends_graph_ && may_resume ? open_partition_draft(host_, vector_) : nullptr;
-    PartitionBuilder builder(segments.all, vector_.settings.shape, draft != nullptr ? draft : old,
-                             std::move(options));
-    GRAPE_ASSIGN(const bool any, builder.prepare());
-    if (!any) return {};
-    const uint64_t old_count =
-        old == nullptr || old->is_damaged() ? 0 : count_partitioned(segments);
-    do {
-        GRAPE_TRY(write(builder));
-        builder.continue_from(index_);
-        const bool is_better = !ends_graph_ && index_->count() > old_count;
-        if (builder.is_done() || is_better) {
-            GRAPE_TRY(enter(builder));
-        } else if (ends_graph_) {
-            GRAPE_TRY(enter_draft(*file_, {.blob = index_->blob().identity(),
-                                           .checkpoint = index_->facts().versions.last}));
-        }
-    } while (!builder.is_done());
-    return {};
+Result<list::ReachCurve> PartitionBuild::measure(const ListFile& file,
+                                                 std::span<const list::Place> added) const {
+    const std::vector<uint32_t> any = list::sample_of(kept_, list::kQueriesPerKind);
+    if (file.is_multi()) return measure_efforts(file, places_of(vector_), any, host_.stop);
+    RowBitset newest(vector_.rows_high);
+    for (const list::Place& place : added.first(base_ == nullptr ? 0 : added.size()))
+        newest.set(place.row);
+    return measure_reach(file, places_of(vector_), any,
+                         list::sample_of(newest, list::kQueriesPerKind), host_.stop);
 }
 
-Status PartitionBuild::write(PartitionBuilder& builder) {
-    GRAPE_ASSIGN(storage::BlobWriter* const out, file_->create());
-    GRAPE_TRY(builder.write_slice(*out));
-    GRAPE_ASSIGN(const storage::BlobIdentity file, file_->finish());
-    GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob, host_.open(file, vector_.settings.placement));
-    GRAPE_ASSIGN(
-        index_, PartitionIndex::open(std::move(blob), vector_.settings.id, vector_.settings.shape));
-    return {};
-}
-
-Status PartitionBuild::enter(PartitionBuilder& builder) {
+Status PartitionBuild::enter(const std::shared_ptr<const ListFile>& file) {
     // Next to a graph, they are small and often replaced. Searches must not pay for that each time.
-    if (vector_.vectors->parts().graph && !ends_graph_)
-        GRAPE_TRY(index_->blob().load_for_short_use());
-    const std::optional<dense::PartitionState>& old = vector_.vectors->parts().partitions;
-    if (old && keeps_curve(*old->index, *index_)) {
-        index_->set_curve(old->index->curve());
-    } else {
-        GRAPE_ASSIGN(const partition::ReachCurve curve,
-                     builder.measure(*index_, places_of(vector_)));
-        index_->set_curve(curve);
-    }
-    const base::MutexLock lock(host_.register_mutex);
-    GRAPE_ASSIGN(const Current now, host_.current());
-    if (now.vectors == nullptr) return Status::make_cancelled("partitions: the vector was deleted");
-    IndexMarks marks;
-    GRAPE_TRY(marks.make(host_, now, std::nullopt, dense::PartitionState{index_}, ends_graph_));
-    const auto place = [&](dense::IndexedVectors& newest, uint32_t id, uint64_t writer) {
-        if (ends_graph_) newest.parts().draft.reset();
-        return marks.apply(newest, id, writer);
+    if (choice_.parts.graph && !ends_graph_) GRAPE_TRY(file->blob().load_for_short_use());
+    const auto add = [&](const Current& now, dense::IndexedVectors& copy) -> Status {
+        if (ends_graph_) copy.drop_graph();
+        if (choice_.has_only_partitions()) copy.parts().draft.reset();
+        std::vector<ListSet::Part> parts;
+        for (const ListSet::Part& part : copy.parts().partitions.parts()) {
+            if (std::ranges::count(parts_.first(staying_), part.id, &ListSet::Part::id) != 0)
+                parts.push_back(part);
+        }
+        parts.push_back({file});
+        GRAPE_ASSIGN(copy.parts().partitions,
+                     ListSet::mark(std::move(parts), copy.all, now.rows_high));
+        return {};
     };
-    GRAPE_ASSIGN(const bool entered, file_->enter(place));
-    if (!entered) return Status::make_cancelled("partitions: the vector was deleted");
-    return {};
+    return enter_index(host_, *out_, true, add);
 }
 
 }  // namespace
 
-Result<partition::PartitionOptions> partition_options(const Host& host, base::MemoryHold& memory) {
-    partition::PartitionOptions out;
-    // A graph build that has paused for this one may use a part of the budget.
-    const base::MemoryBudget& budget = host.build_memory;
-    out.memory_bytes = std::min(host.sizes.partition_build_bytes_max,
-                                budget.bytes_max() - std::min(budget.used(), budget.bytes_max()));
-    GRAPE_TRY(memory.grow(out.memory_bytes, "partitions"));
-    out.threads = [&host] { return host.is_awaited() ? host.cores : 1; };
-    out.stop = host.stop;
-    return out;
-}
-
 Status build_partitions(Host& host, bool erases, bool is_shown) {
-    base::MemoryHold memory(host.build_memory);
-    GRAPE_ASSIGN(partition::PartitionOptions options, partition_options(host, memory));
-    options.erases = erases;
-    options.progress = [&host, is_shown](uint64_t done, uint64_t total) {
-        if (!is_shown) return;
-        host.progress.building = total;
-        host.progress.building_linked = done;
+    const auto build = [&](const Current& vector, const list::BuildOptions& options,
+                           bool is_first) -> Status {
+        PartitionBuild partitions(host, vector, options, erases);
+        GRAPE_ASSIGN(const std::optional<uint64_t> rows, partitions.prepare(is_first));
+        if (!rows) return {};
+        if (is_shown) host.progress.building = *rows;
+        return partitions.run();
     };
-    Status built;
-    // If the old partitions or the draft turn out to be damaged, the second attempt does not use
-    // them.
-    for (int attempt = 0; attempt < 2; ++attempt) {
-        GRAPE_ASSIGN(Current vector, host.current());
-        if (vector.vectors == nullptr) return {};
-        options.vector_id = vector.settings.id;
-        options.rows_high = vector.rows_high;
-        built = PartitionBuild(host, std::move(vector)).run(options, attempt == 0);
-        if (built.code() != base::Code::corrupt) break;
-    }
-    options.progress(0, 0);
-    // Without `stop`, the vector was deleted.
-    return built.code() == base::Code::cancelled && !host.stop() ? Status() : built;
+    return run_list_build(host, is_shown, build);
 }
 
 }  // namespace grape::index::upkeep

@@ -35,7 +35,7 @@ Status update_partitions(Host& host, uint64_t percent, bool graph_failed) {
     };
     GRAPE_ASSIGN(const bool builds, ask_now(host, is_due));
     if (!builds) return {};
-    if (flushes) GRAPE_TRY(host.flush(false));
+    if (flushes) GRAPE_TRY(host.flush(true));
     return build_partitions(host, percent == 0, true);
 }
 
@@ -98,9 +98,9 @@ Status update(Host& host, uint64_t percent) {
     return refused;
 }
 
-partition::FindPlace places_of(const Current& vector) {
-    return [&vector](const partition::Estimate& entry) {
-        partition::Place place{.row = entry.item};
+list::FindPlace places_of(const Current& vector) {
+    return [&vector](const list::Estimate& entry) {
+        list::Place place{.row = entry.item};
         const SegmentView* const segment = vector.locate(place.row, &place.position);
         if (segment != nullptr) place.data = segment->data.get();
         return place;

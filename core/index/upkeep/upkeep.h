@@ -93,8 +93,9 @@ class Host : public Means, public Pace {
     virtual std::unique_ptr<NewFile> new_file() = 0;
     virtual base::Result<std::shared_ptr<storage::Blob>> open(
         const storage::BlobIdentity& file, storage::Placement placement) const = 0;
-    // Moves the vectors in memory to a file. `for_tenants`: and completes the tenants' index.
-    virtual base::Status flush(bool for_tenants) = 0;
+    // Moves the vectors in memory to a file. `for_lists`: also moves the checkpoint to the newest
+    // version, and completes the payload index of the tenants.
+    virtual base::Status flush(bool for_lists) = 0;
     // Calls `visit` with the rows of each tenant, in the order of the tenants.
     using VisitRows = std::function<base::Status(std::vector<uint32_t>& rows)>;
     virtual base::Status visit_tenants(const VisitRows& visit) const = 0;

@@ -104,7 +104,7 @@ TEST(Drafts, partitions_continue_whether_or_not_they_replace_a_graph) {
     for (const bool has_graph : {true, false}) {
         snapshot::Sizes sizes = sizes_for_drafts(8000);
         sizes.partition_vectors_min = 200;
-        sizes.partition_build_bytes_max = 100'000;  // 1,000 points, or one commit
+        sizes.partition_build_bytes_max = 100'000;  // about 1,100 points
         DraftedShard parts(sizes);
         if (has_graph) {
             EXPECT_EQ(parts.optimize(), 6000u);
@@ -118,7 +118,7 @@ TEST(Drafts, partitions_continue_whether_or_not_they_replace_a_graph) {
         parts.allow_files(100);
         EXPECT_EQ(parts.optimize(), 0u);
         EXPECT_EQ(parts.files, has_graph ? 4 : 3);
-        EXPECT_FALSE(parts.segments().parts().partitions->index->facts().has_traces);
+        EXPECT_FALSE(parts.segments().parts().partitions.parts()[0].file->has_traces());
         parts.expect_only(false);
     }
 }
@@ -171,7 +171,7 @@ TEST(Drafts, a_tenant_index_continues_unless_optimize_must_erase_points) {
         EXPECT_EQ(segments.parts().lists.listed(), segments.current());
         for (const auto& part : segments.parts().lists.parts())
             EXPECT_EQ(part.listed, part.file->entries());
-        EXPECT_TRUE(segments.parts().lists.verify(segments.all).ok());
+        EXPECT_TRUE(segments.parts().lists.verify(segments.all, parts.shard()->rows.high()).ok());
     }
 }
 

@@ -137,7 +137,7 @@ class Graphs : public testing::Test {
     uint32_t dim = kDim;  // of the collection; further dimensions are 0
     float width = 1;      // standard deviation of new vectors
 
-  private:
+  protected:
     TemporaryDirectory directory_;
     std::mt19937_64 random_{20261121};
 };

@@ -2,6 +2,8 @@
 #include <gtest/gtest.h>
 
 #include "core/engine/maintenance/graph_worker.h"
+#include "core/index/dense/parts.h"
+#include "core/index/upkeep/builds.h"
 #include "tests/support/wait_until.h"
 #include "tests/unit/core/engine/maintenance/graphs_fixture.h"
 #include "tests/unit/core/engine/services_fixture.h"
@@ -160,6 +162,93 @@ TEST_F(Partitioned, erasing_replaces_or_deletes_the_file) {
     expect_right(database);
 }
 
+class PartitionedShard : public EngineParts {
+  public:
+    PartitionedShard() : EngineParts(sizes_for_partitions(false)) {}
+    // Writes the points, and builds whether or not that is due.
+    void add(uint64_t first, uint64_t count, bool erases = false) {
+        if (count != 0) EXPECT_TRUE(run(pairs("points", first, count)).ok());
+        EXPECT_TRUE(flush().ok());
+        index::upkeep::Progress unused;
+        IndexHost host(services(), *commit_queue, unused, {1, 0});
+        EXPECT_TRUE(build_partitions(host, erases, true).ok());
+        EXPECT_EQ(shard()->vectors[0].indexed(), shard()->vectors[0].current());
+        const auto verified = verify::verify(services(), *services().snapshots.current(), {});
+        EXPECT_EQ(verified->problems, std::vector<std::string>());
+    }
+    // For each file: its rows, those for which its centres were made, and whether it has traces.
+    using Files = std::vector<std::tuple<uint32_t, uint32_t, bool>>;
+    Files files() const {
+        Files out;
+        const auto state = shard();
+        for (const auto& part : state->vectors[0].parts().partitions.parts())
+            out.emplace_back(part.file->rows(), part.file->facts().clustered,
+                             part.file->has_traces());
+        return out;
+    }
+};
+
+TEST(PartitionFiles, are_appended_and_keep_their_centres_until_the_vectors_have_doubled) {
+    using Files = PartitionedShard::Files;
+    PartitionedShard parts;
+    parts.add(0, 4000);
+    parts.add(4000, 200);
+    EXPECT_EQ(parts.files(), (Files{{4000, 4000, false}, {200, 200, false}}));
+    parts.add(4200, 100);
+    EXPECT_EQ(parts.files(), (Files{{4000, 4000, false}, {300, 200, false}}));
+    parts.add(4300, 2700);
+    EXPECT_EQ(parts.files(), (Files{{7000, 4000, false}}));
+    parts.add(7000, 2000);
+    EXPECT_EQ(parts.files(), (Files{{9000, 9000, false}}));
+    parts.blobs->before_create = [](storage::BlobKind kind) {
+        return kind == storage::BlobKind::graph ? Status::make_io("nothing is new") : Status();
+    };
+    parts.add(0, 0, true);
+    parts.blobs->before_create = nullptr;
+    ASSERT_TRUE(parts.run(deletion("points", 0, 3000)).ok());
+    parts.add(0, 0);
+    EXPECT_EQ(parts.files(), (Files{{6000, 9000, true}}));
+    parts.add(0, 0, true);
+    EXPECT_EQ(parts.files(), (Files{{6000, 6000, false}}));
+}
+
+// Opening marks the vectors by their versions, and a build by the rows of the files.
+TEST(PartitionFiles, have_the_same_vectors_after_any_changes_and_an_opening) {
+    std::mt19937 random(3);
+    PartitionedShard parts;
+    parts.add(0, 5000);
+    size_t most_files = 0;
+    for (int round = 0; round < 25; ++round) {
+        parts.add(random() % 5200, 1 + (random() % 600 >> random() % 8));
+        ASSERT_TRUE(parts.run(deletion("points", random() % 5000, 30)).ok());
+        ASSERT_TRUE(parts.run(pairs("points", random() % 5200, 20)).ok());
+        if (round % 2 == 0) ASSERT_TRUE(parts.flush().ok());
+        const uint64_t indexed = parts.shard()->vectors[0].indexed();
+        parts.reopen();
+        EXPECT_EQ(parts.shard()->vectors[0].indexed(), indexed) << round;
+        most_files = std::max(most_files, parts.files().size());
+    }
+    EXPECT_GE(most_files, 2u);
+}
+
+TEST_F(Partitioned, a_point_with_entries_in_two_files_is_found_once) {
+    TestDatabase database(path(), sizes_for_partitions(false), true);
+    database.run(R"({"pause_background": {}})");
+    const auto start = random_;
+    fill(database);
+    random_ = start;
+    put(database, 0, 300);  // the same vectors again
+    database.run(R"({"resume_background": {}})");
+    ASSERT_TRUE(has_indexed(database, 4000));
+    ASSERT_EQ(graph_files().size(), 2u);
+    for (int round = 0; round < 30; ++round) {
+        auto found = find(database, draw(), false);
+        std::ranges::sort(found);
+        EXPECT_EQ(std::ranges::adjacent_find(found), found.end());
+    }
+    expect_right(database);
+}
+
 TEST_F(Partitioned, a_failed_build_continues_after_its_last_slice) {
     snapshot::Sizes sizes = sizes_for_partitions(false);
     sizes.partition_build_bytes_max = 100'000;
@@ -172,7 +261,7 @@ TEST_F(Partitioned, a_failed_build_continues_after_its_last_slice) {
     ASSERT_TRUE(background.drain(false).ok());
     const auto partitioned = [&] {
         const auto snapshot = parts.services().snapshots.current();
-        return (*snapshot->find("points"))->shard->loaded()->vectors[0].partitioned();
+        return (*snapshot->find("points"))->shard->loaded()->vectors[0].indexed();
     };
     int files = 0;
     parts.blobs->before_create = [&](storage::BlobKind) {

@@ -51,19 +51,19 @@ class Listed {
         std::vector<uint32_t> rows(end - first);
         std::iota(rows.begin(), rows.end(), first);
         const auto out = create();
-        ListBuilder builder(*out, flat, find_,
-                            {3, count, [threads] { return threads; }, 64u << 20, false,
-                             [] { return false; }, [](uint64_t, uint64_t) {}},
-                            256);
+        ListBuilder builder(flat, Layout::packed, find_,
+                            {64u << 20, [threads] { return threads; }});
+        ListWriter writer = builder.writer(*out);
         for (std::span<const uint32_t> rest = rows; !rest.empty();) {
             const size_t size = std::min<size_t>(tenant_rows, rest.size());
-            EXPECT_TRUE(builder.add(rest.first(size)).ok());
+            EXPECT_TRUE(builder.add_tenant(writer, rest.first(size), 256).ok());
             rest = rest.subspan(size);
         }
-        EXPECT_TRUE(builder.finish({.version = version}).ok());
+        EXPECT_TRUE(builder.end_tenants(writer).ok() &&
+                    writer.finish(3, {.version = version}).ok());
         std::vector<ListSet::Part> parts(lists.parts().begin(), lists.parts().end());
         parts.push_back({*ListFile::open(finish(*out), 3, flat)});
-        lists = *ListSet::of(std::move(parts), std::span(&segment, 1));
+        lists = *ListSet::of(std::move(parts), std::span(&segment, 1), count);
     }
     void remove(uint32_t row) {
         const uint64_t writer = base::next_writer();
@@ -125,10 +125,9 @@ class Listed {
     const std::unique_ptr<storage::BlobStore> blobs_ = storage::blobs::make_memory_blob_store();
     uint64_t last_file_ = 0;
     const RowNumbers order_;
-    const partition::FindPlace find_ = [this](const partition::Estimate& entry) {
+    const FindPlace find_ = [this](const Estimate& entry) {
         const bool is_gone = entry.item >= count || segment.deleted.test(entry.item);
-        return is_gone ? partition::Place()
-                       : partition::Place{segment.data.get(), entry.item, entry.item};
+        return is_gone ? Place() : Place{segment.data.get(), entry.item, entry.item};
     };
 };
 
@@ -155,11 +154,12 @@ TEST(Lists, use_the_newest_entry_of_each_current_vector) {
     EXPECT_EQ(world.lists.parts()[0].listed, 1000u);
     for (uint32_t row = 0; row < 3000; row += 5) world.remove(row);
     EXPECT_EQ(world.lists.listed(), 2000u);
-    EXPECT_TRUE(world.lists.verify(std::span(&world.segment, 1)).ok());
+    EXPECT_TRUE(world.lists.verify(std::span(&world.segment, 1), world.count).ok());
     for (const uint32_t step : {1u, 3u}) EXPECT_GE(world.recall(world.each(step)), 0.97);
 
     world.segment.mark_deleted(1, base::next_writer());
-    EXPECT_EQ(world.lists.verify(std::span(&world.segment, 1)).code(), base::Code::corrupt);
+    EXPECT_EQ(world.lists.verify(std::span(&world.segment, 1), world.count).code(),
+              base::Code::corrupt);
 }
 
 TEST(Lists, do_not_depend_on_the_threads_of_their_build) {
@@ -173,10 +173,11 @@ TEST(Lists, do_not_depend_on_the_threads_of_their_build) {
     EXPECT_EQ(contents.size(), 1u);
 }
 
-TEST(Lists, tell_the_tenant_index_of_version_0_4_from_damage) {
+TEST(Lists, tell_the_indexes_of_version_0_4_from_damage) {
     Listed world(make_vectors(graph_shape(4, Distance::dot), 10, 1, 3));
-    for (const auto& [magic, code] :
-         {std::pair("GTN1", base::Code::unsupported), {"GTN2", base::Code::corrupt}}) {
+    for (const auto& [magic, code] : {std::pair("GTN1", base::Code::unsupported),
+                                      {"GPT1", base::Code::unsupported},
+                                      {"GTN2", base::Code::corrupt}}) {
         const auto out = world.create();
         ASSERT_TRUE(out->append(base::as_bytes(magic + std::string(60, '\0'))).ok());
         EXPECT_EQ(ListFile::open(world.finish(*out), 3, world.flat).status().code(), code);

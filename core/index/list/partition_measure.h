@@ -1,4 +1,4 @@
-// Measures how far searches of a PartitionIndex must reach. Four kinds of queries are made from its
+// Measures how far searches of a ListFile must reach. Four kinds of queries are made from its
 // vectors, and the hardest kind counts: any vectors, the newest ones, blends of two, and vectors
 // whose nearest partition is left out. The last two stand for queries that resemble no vector;
 // among many near copies, only the last kind does. Their true results come from one pass over all
@@ -8,16 +8,16 @@
 // Thread-safe: no shared state.
 #pragma once
 
-#include "core/index/partition/partition_search.h"
+#include "core/index/list/partition_search.h"
 
-namespace grape::index::partition {
+namespace grape::index::list {
 
 inline constexpr uint32_t kQueriesPerKind = 64;
 
 // `any_rows` and `new_rows` are the rows of the queries. All must have entries.
-base::Result<ReachCurve> measure_reach(const PartitionIndex& index, const FindPlace& find,
+base::Result<ReachCurve> measure_reach(const ListFile& index, const FindPlace& find,
                                        std::span<const uint32_t> any_rows,
                                        std::span<const uint32_t> new_rows,
                                        const std::function<bool()>& stop);
 
-}  // namespace grape::index::partition
+}  // namespace grape::index::list

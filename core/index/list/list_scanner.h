@@ -6,9 +6,9 @@
 #pragma once
 
 #include "core/index/graph/graph_blocks.h"
-#include "core/index/partition/code_list.h"
+#include "core/index/list/code_list.h"
 
-namespace grape::index::partition {
+namespace grape::index::list {
 
 struct Estimate {
     float least = 0;   // the value is rarely lower
@@ -60,4 +60,4 @@ class ListScanner {
     graph::AlignedBytes block_;
 };
 
-}  // namespace grape::index::partition
+}  // namespace grape::index::list

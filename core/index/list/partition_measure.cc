@@ -1,4 +1,4 @@
-#include "core/index/partition/partition_measure.h"
+#include "core/index/list/partition_measure.h"
 
 #include <algorithm>
 #include <cmath>
@@ -7,7 +7,7 @@
 
 #include "core/vector/convert.h"
 
-namespace grape::index::partition {
+namespace grape::index::list {
 namespace {
 
 using base::Result;
@@ -23,7 +23,7 @@ struct Needs {
 // A query, which leaves out the rows that it was made from.
 class Probe {
   public:
-    Probe(const PartitionIndex& index, const FindPlace& find, QueryKind kind,
+    Probe(const ListFile& index, const FindPlace& find, QueryKind kind,
           std::span<const float> values, std::array<uint32_t, 2> own)
         : kind_(kind),
           query_(encoded(index.space().shape(), values)),
@@ -101,7 +101,7 @@ void raise_to_quantiles(std::vector<float>& needed, std::span<float> out) {
 
 }  // namespace
 
-Result<ReachCurve> measure_reach(const PartitionIndex& index, const FindPlace& find,
+Result<ReachCurve> measure_reach(const ListFile& index, const FindPlace& find,
                                  std::span<const uint32_t> any_rows,
                                  std::span<const uint32_t> new_rows,
                                  const std::function<bool()>& stop) {
@@ -128,8 +128,9 @@ Result<ReachCurve> measure_reach(const PartitionIndex& index, const FindPlace& f
     for (const uint32_t row : new_rows) GRAPE_TRY(add(of_new, row, row));
     for (uint32_t partition = 0; partition < index.partitions(); ++partition) {
         if (stop()) return Status::make_cancelled("partitions: stopped");
-        GRAPE_ASSIGN(const PartitionIndex::HeldList held, index.read(partition));
-        for (Probe& probe : probes) GRAPE_TRY(probe.scan(held.list, partition));
+        ListFile::Held held;
+        GRAPE_ASSIGN(const CodeList list, index.read(partition, held));
+        for (Probe& probe : probes) GRAPE_TRY(probe.scan(list, partition));
     }
     std::array<Needs, kKinds> needed;
     for (Probe& probe : probes) GRAPE_TRY(probe.finish(needed));
@@ -141,4 +142,4 @@ Result<ReachCurve> measure_reach(const PartitionIndex& index, const FindPlace& f
     return out;
 }
 
-}  // namespace grape::index::partition
+}  // namespace grape::index::list

@@ -1,4 +1,4 @@
-#include "core/index/partition/centres.h"
+#include "core/index/list/centres.h"
 
 #include <algorithm>
 #include <cmath>
@@ -8,7 +8,7 @@
 
 #include "core/vector/k_means.h"
 
-namespace grape::index::partition {
+namespace grape::index::list {
 namespace {
 
 using base::Result;
@@ -170,14 +170,14 @@ Result<Centres> find_centres(const Space& space, uint32_t wanted, uint32_t sampl
     return out;
 }
 
-Assigner::Assigner(const Space& space, const Centres& centres, Origin origin)
+Assigner::Assigner(const Space& space, const Centres& centres, Layout layout)
     : space_(space), centres_(centres), scanner_(space, false), encoder_(space, space.bits()) {
     for (const std::vector<uint8_t>& group : centres.groups) {
         const std::optional<CodeList> list = CodeList::parse({space.dim(), kCentreBits}, group);
         GRAPE_DCHECK(list.has_value());
         groups_.push_back(*list);
         for (uint32_t i = 0; i < list->count(); ++i) {
-            origins_.push_back(origin == Origin::group
+            origins_.push_back(layout == Layout::packed
                                    ? reinterpret_cast<const float*>(list->centre())
                                    : &centres.values[origins_.size() * space.dim()]);
         }
@@ -224,4 +224,4 @@ uint32_t Assigner::nearest() {
     return best.second;
 }
 
-}  // namespace grape::index::partition
+}  // namespace grape::index::list

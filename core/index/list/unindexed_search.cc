@@ -1,4 +1,4 @@
-#include "core/index/unindexed/unindexed_search.h"
+#include "core/index/list/unindexed_search.h"
 
 #include <algorithm>
 #include <atomic>
@@ -6,10 +6,10 @@
 #include <new>
 #include <utility>
 
-#include "core/index/partition/candidates.h"
-#include "core/index/partition/centres.h"
+#include "core/index/list/candidates.h"
+#include "core/index/list/centres.h"
 
-namespace grape::index::unindexed {
+namespace grape::index::list {
 
 using base::Result;
 using base::Status;
@@ -31,15 +31,15 @@ constexpr double kCodeDeviations = 2.8;
 // list.
 struct CodeBlock {
     std::vector<uint8_t> bytes;
-    std::optional<partition::CodeList> list;  // of `bytes`; missing if there are no vectors
-    uint32_t end = 0;                         // this and earlier blocks cover all positions below
+    std::optional<CodeList> list;  // of `bytes`; missing if there are no vectors
+    uint32_t end = 0;              // this and earlier blocks cover all positions below
     base::MemoryHold hold;
     bool repeats_centre = false;  // of the list in the block before
     std::atomic<CodeBlock*> next{nullptr};
 };
 
 // A large import is left to the partitions. Its codes would take long and might not fit.
-bool are_few(const partition::Space& space, std::span<const SegmentView> segments) {
+bool are_few(const Space& space, std::span<const SegmentView> segments) {
     constexpr uint64_t kVectorBytesMax = 1u << 30;
     uint64_t count = 0;
     for (const SegmentView& segment : segments) count += segment.uncovered();
@@ -48,8 +48,7 @@ bool are_few(const partition::Space& space, std::span<const SegmentView> segment
 
 // Replaces `mean` by the centre of a list if that makes the codes hardly coarser. A search needs
 // tables for each centre, which take as long as 200 codes.
-bool adopt_centre(const partition::Space& space, const partition::CodeList& list,
-                  std::vector<float>& mean) {
+bool adopt_centre(const Space& space, const CodeList& list, std::vector<float>& mean) {
     constexpr float kRadiusPart = 0.35F;  // two samples of the same vectors are 0.25 apart
     std::vector<float> centre(mean.size());
     std::memcpy(centre.data(), list.centre(), centre.size() * sizeof(float));
@@ -64,8 +63,7 @@ bool adopt_centre(const partition::Space& space, const partition::CodeList& list
 
 class SegmentCodes {
   public:
-    SegmentCodes(const partition::Space& space, base::MemoryBudget* memory)
-        : space_(space), memory_(memory) {}
+    SegmentCodes(const Space& space, base::MemoryBudget* memory) : space_(space), memory_(memory) {}
     ~SegmentCodes() {
         for (CodeBlock* block = first_.load(); block != nullptr;) {
             delete std::exchange(block, block->next.load());
@@ -85,7 +83,7 @@ class SegmentCodes {
         GRAPE_REQUIRES(encoding_);
     Status fill(const SegmentView& segment, CodeBlock& block) const GRAPE_REQUIRES(encoding_);
 
-    const partition::Space& space_;
+    const Space& space_;
     base::MemoryBudget* const memory_;
     std::atomic<CodeBlock*> first_{nullptr};
     base::Mutex encoding_;
@@ -119,7 +117,7 @@ Result<bool> SegmentCodes::add_block(const SegmentView& segment, uint32_t count_
 
 // Includes deleted vectors, because older snapshots may still contain them.
 Status SegmentCodes::fill(const SegmentView& segment, CodeBlock& block) const {
-    const partition::ListLayout layout{space_.dim(), space_.bits()};
+    const ListLayout layout{space_.dim(), space_.bits()};
     size_t size_max = std::max<size_t>(kBlockBytes / space_.row_bytes(), 1);
     // The rest would be too small for a block.
     if (segment.length - block.end < size_max + kBlockVectorsMin) size_max += kBlockVectorsMin;
@@ -131,11 +129,11 @@ Status SegmentCodes::fill(const SegmentView& segment, CodeBlock& block) const {
     if (memory_ != nullptr) block.hold = base::MemoryHold(*memory_);
     GRAPE_TRY(block.hold.grow(layout.list_bytes(positions.size()), "quantised vectors"));
     GRAPE_ASSIGN(std::vector<float> centre,
-                 partition::mean_of(space_, *segment.data, positions, kCentreSample));
+                 mean_of(space_, *segment.data, positions, kCentreSample));
     block.repeats_centre =
         last_ != nullptr && last_->list && adopt_centre(space_, *last_->list, centre);
-    partition::EntryEncoder encoder(space_, layout.bits);
-    partition::Point point;
+    EntryEncoder encoder(space_, layout.bits);
+    Point point;
     std::vector<uint8_t> bytes(positions.size() * layout.entry_bytes());
     std::vector<const uint8_t*> entries;
     VectorBlock vectors;
@@ -150,13 +148,13 @@ Status SegmentCodes::fill(const SegmentView& segment, CodeBlock& block) const {
         encoder.encode(point, centre.data(), position, entry);
         entries.push_back(entry);
     }
-    block.bytes = partition::make_list(layout, centre.data(), entries);
-    block.list = partition::CodeList::parse(layout, block.bytes);
+    block.bytes = make_list(layout, centre.data(), entries);
+    block.list = CodeList::parse(layout, block.bytes);
     return {};
 }
 
 bool UnindexedVectors::has_codes() const {
-    return partition::Space::suits(space_.shape()) && space_.dim() >= kCodeDimsMin;
+    return Space::suits(space_.shape()) && space_.dim() >= kCodeDimsMin;
 }
 
 Status UnindexedVectors::search(std::span<const SegmentView> segments, const FlatQuery& query) {
@@ -165,19 +163,18 @@ Status UnindexedVectors::search(std::span<const SegmentView> segments, const Fla
     if (!has_codes()) {
         return flat_search(segments, space_.shape(), std::span(&query, 1), FlatScope::unindexed);
     }
-    const auto find = [segments](const partition::Estimate& entry) -> Result<partition::Place> {
+    const auto find = [segments](const Estimate& entry) -> Result<Place> {
         const SegmentView& segment = segments[entry.list];
-        partition::Place place{segment.data.get(), entry.item};
+        Place place{segment.data.get(), entry.item};
         // The vector may be newer than the snapshot.
         if (entry.item >= segment.length || segment.deleted.test(entry.item)) {
-            return partition::Place();
+            return Place();
         }
         GRAPE_TRY(segment.data->rows(entry.item, std::span(&place.row, 1)));
         return place;
     };
-    partition::Candidates candidates(space_, query, partition::Candidates::Items::others, find,
-                                     kCodeDeviations);
-    partition::ListScanner::Frame frame;
+    Candidates candidates(space_, query, Candidates::Items::others, find, kCodeDeviations);
+    ListScanner::Frame frame;
     const bool extends = are_few(space_, segments);
     for (uint32_t number = 0; number < segments.size(); ++number) {
         const SegmentView& segment = segments[number];
@@ -231,4 +228,4 @@ size_t UnindexedVectors::heap_bytes() const {
     return sum;
 }
 
-}  // namespace grape::index::unindexed
+}  // namespace grape::index::list

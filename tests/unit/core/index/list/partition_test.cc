@@ -1,10 +1,11 @@
 // Builds partitions of vectors of many shapes, and compares their searches with exact ones.
 #include "core/base/cat.h"
 #include "core/base/radix.h"
-#include "core/index/partition/partition_builder.h"
+#include "core/index/list/list_builder.h"
+#include "core/index/list/partition_measure.h"
 #include "tests/unit/core/index/graph/graph_fixture.h"
 
-namespace grape::index::partition {
+namespace grape::index::list {
 namespace {
 
 using graph::graph_shape;
@@ -12,7 +13,7 @@ using graph::make_vectors;
 using graph::TestVectors;
 using vector::Datatype;
 using vector::Distance;
-using Index = std::shared_ptr<PartitionIndex>;
+using Index = std::shared_ptr<ListFile>;
 
 class Rows final : public RowTest {
   public:
@@ -38,13 +39,6 @@ class World {
             return base::Result(base::Bytes(vectors.at(i), shape.row_bytes()));
         });
         segment = {*VectorFile::open(finish(*out), *location, shape, 1), count, {}};
-        options = {3,
-                   count,
-                   [] { return 1u; },
-                   64u << 20,
-                   false,
-                   [] { return false; },
-                   [](uint64_t, uint64_t) {}};
     }
 
     std::unique_ptr<storage::BlobWriter> create() {
@@ -53,19 +47,27 @@ class World {
     std::shared_ptr<storage::Blob> finish(storage::BlobWriter& out) {
         return *blobs_->open(*out.finish(), storage::BlobKind::graph, storage::Placement::pinned);
     }
-    // Replaces or extends `index`, and returns the number of slices.
-    int build() {
-        PartitionBuilder builder(std::span(&segment, 1), flat, index, options);
-        int slices = 0;
-        for (bool more = *builder.prepare(); more; more = !builder.is_done(), ++slices) {
+    // Adds the vectors in `slices` steps, each of which copies the entries of the one before.
+    void build(uint32_t slices = 1) {
+        ListBuilder builder(flat, Layout::blocks, find_, options);
+        field::RowBitset all(segment.length), kept(segment.length);
+        all.set_all();
+        const Centres centres = *builder.cluster(all, 1);
+        for (uint32_t slice = 0; slice < slices; ++slice) {
+            std::vector<Place> places;
+            for (uint32_t i = slice * segment.length / slices;
+                 i < (slice + 1) * segment.length / slices; ++i)
+                places.push_back({segment.data.get(), i, i});
             const auto out = create();
-            EXPECT_TRUE(builder.write_slice(*out).ok());
-            index = *PartitionIndex::open(finish(*out), 3, flat);
-            builder.continue_from(index);
+            ListWriter writer = builder.writer(*out);
+            EXPECT_TRUE(builder.write(writer, centres, places, {index.get(), &kept}).ok());
+            for (const Place& place : places) kept.set(place.row);
+            EXPECT_TRUE(writer.finish(3, {.layout = Layout::blocks}, kept).ok());
+            index = *ListFile::open(finish(*out), 3, flat);
         }
-        EXPECT_TRUE(mark_partitioned(*index, std::span(&segment, 1)).ok());
-        if (slices != 0) index->set_curve(*builder.measure(*index, find_));
-        return slices;
+        EXPECT_TRUE(index->verify().ok());
+        index->set_curve(
+            *measure_reach(*index, find_, sample_of(all, kQueriesPerKind), {}, options.stop));
     }
     std::string content() const {
         return std::string(
@@ -100,7 +102,7 @@ class World {
     const TestVectors vectors;
     const FlatShape flat{vectors.shape.datatype, vectors.shape.distance, vectors.shape.dim};
     SegmentView segment;
-    PartitionOptions options;
+    BuildOptions options{64u << 20};
     Index index;
     size_t looked_up = 0;  // candidates of the last recall()
 
@@ -217,46 +219,30 @@ TEST(Partitions, find_results_beyond_filtered_and_deleted_vectors) {
 
 TEST(Partitions, do_not_depend_on_threads_and_are_complete_in_slices) {
     World one(make_vectors(graph_shape(16), 9000, 3)), three(one.vectors);
-    one.options.memory_bytes = three.options.memory_bytes = 200'000;
     three.options.threads = [calls = 0u]() mutable { return ++calls % 3 + 1; };
-    EXPECT_GT(one.build(), 3);
-    three.build();
+    one.build(4);
+    three.build(4);
     EXPECT_TRUE(one.content() == three.content());
-    EXPECT_EQ(one.index->count(), 9000u);
-    EXPECT_FALSE(one.index->facts().has_traces);
+    EXPECT_EQ(one.index->rows(), 9000u);
     EXPECT_GE(one.recall(0.999F), 0.998);
-}
-
-TEST(Partitions, keep_their_centres_until_the_vectors_have_doubled) {
-    World world(make_vectors(graph_shape(16), 9000, 4));
-    for (const auto& [length, clustered] : {std::pair(4000u, 4000u), {7000, 4000}, {9000, 9000}}) {
-        world.segment.length = length;
-        EXPECT_EQ(world.build(), 1);
-        EXPECT_EQ(world.index->count(), length);
-        EXPECT_EQ(world.index->facts().clustered, clustered);
-        EXPECT_GE(world.recall(), 0.96);
-    }
-    EXPECT_EQ(world.build(), 0);
-    world.segment.partitioned = {};
-    EXPECT_EQ(world.build(), 1);
-    world.delete_if([](uint32_t row) { return row % 3 == 0; });
-    world.build();
-    EXPECT_EQ(world.index->count(), 6000u);
-    EXPECT_TRUE(world.index->facts().has_traces);
-    world.options.erases = true;
-    world.build();
-    EXPECT_EQ(world.index->facts().clustered, 6000u);
-    EXPECT_FALSE(world.index->facts().has_traces);
 }
 
 TEST(Partitions, are_not_built_without_memory_or_after_a_stop) {
     World world(make_vectors(graph_shape(12), 2000, 1));
     const auto prepare = [&] {
-        PartitionBuilder builder(std::span(&world.segment, 1), world.flat, nullptr, world.options);
-        return builder.prepare().status().code();
+        field::RowBitset all(2000);
+        all.set_all();
+        const auto find = [&](const Estimate& entry) {
+            return Place{world.segment.data.get(), entry.item, entry.item};
+        };
+        return ListBuilder(world.flat, Layout::blocks, find, world.options)
+            .cluster(all, 1)
+            .status()
+            .code();
     };
     world.options.memory_bytes = 10'000;
     EXPECT_EQ(prepare(), base::Code::nomem);
+    world.options.memory_bytes = 1u << 20;
     world.options.stop = [] { return true; };
     EXPECT_EQ(prepare(), base::Code::cancelled);
 }
@@ -276,7 +262,7 @@ TEST(Partitions, with_any_bytes_are_refused_or_searched) {
         bytes[at] = static_cast<char>(round % 3 == 0 ? 0xFF : random());
         const auto out = world.create();
         ASSERT_TRUE(out->append(base::as_bytes(bytes)).ok());
-        const auto index = PartitionIndex::open(world.finish(*out), 3, world.flat);
+        const auto index = ListFile::open(world.finish(*out), 3, world.flat);
         base::Status status = index.status();
         if (index.ok()) {
             const RowNumbers order;
@@ -294,4 +280,4 @@ TEST(Partitions, with_any_bytes_are_refused_or_searched) {
 }
 
 }  // namespace
-}  // namespace grape::index::partition
+}  // namespace grape::index::list

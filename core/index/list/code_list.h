@@ -15,7 +15,7 @@
 #include "core/vector/codes/neighbours.h"
 #include "core/vector/codes/rotation.h"
 
-namespace grape::index::partition {
+namespace grape::index::list {
 
 inline constexpr uint32_t kBlockEntries = vector::codes::kNeighbourCount;
 
@@ -157,4 +157,4 @@ CodeList::Header describe(std::span<const uint8_t* const> entries);
 uint32_t pack_entry(const ListLayout& layout, const CodeList::Header& header, const uint8_t* entry,
                     uint8_t* out);
 
-}  // namespace grape::index::partition
+}  // namespace grape::index::list

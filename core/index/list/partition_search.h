@@ -1,5 +1,6 @@
-// Searches a PartitionIndex. A search scans the partitions that are within its *reach*, the nearest
-// first. Let d be the distance of the worst result so far, and c that of a partition's centre:
+// Searches the partitions of a ListSet, one file after the other. A search scans the partitions
+// that are within its *reach*, the nearest first. Let d be the distance of the worst result so far,
+// and c that of a partition's centre:
 //
 //   reach = (c - max(c of the nearest partition, sqrt(d^2 - radius^2))) / 2d
 //
@@ -14,16 +15,19 @@
 // Thread-safe if concurrent calls use different heaps and row tests.
 #pragma once
 
-#include "core/index/partition/candidates.h"
-#include "core/index/partition/partition_index.h"
+#include "core/index/list/candidates.h"
+#include "core/index/list/list_set.h"
 
-namespace grape::index::partition {
+namespace grape::index::list {
 
 inline constexpr float kDefaultRecall = 0.98F;
 
 // Adds the nearest vectors of the index to the query's heap. The items of the entries are rows.
 // `recall` is the share to find of the wanted number of `results`.
-base::Status search_partitions(const PartitionIndex& index, const FlatQuery& query,
+base::Status search_partitions(const ListFile& index, const FlatQuery& query, const FindPlace& find,
+                               float recall, uint64_t results);
+// `find` must know only the vectors that are marked as partitioned.
+base::Status search_partitions(const ListSet& partitions, const FlatQuery& query,
                                const FindPlace& find, float recall, uint64_t results);
 // The measured recall of such a search, without the misses of the codes.
 float measured_recall(float recall);
@@ -36,8 +40,7 @@ class PartitionWalk {
     // A partition, and the estimated value (list_scanner.h) of its centre.
     using Near = std::pair<float, uint32_t>;
 
-    PartitionWalk(const PartitionIndex& index, const FlatQuery& query, FindPlace find,
-                  double deviations);
+    PartitionWalk(const ListFile& index, const FlatQuery& query, FindPlace find, double deviations);
     // Returns all partitions in their order.
     std::vector<Near> estimate_centres();
     // Scans up to `count` of the nearest partitions, and moves them from `left` to `done`.
@@ -53,9 +56,9 @@ class PartitionWalk {
     Candidates& candidates() { return candidates_; }
 
   private:
-    const PartitionIndex& index_;
+    const ListFile& index_;
     Candidates candidates_;
     double nearest_;  // the lowest value of a scanned centre
 };
 
-}  // namespace grape::index::partition
+}  // namespace grape::index::list

@@ -6,9 +6,9 @@
 
 #include <functional>
 
-#include "core/index/partition/list_scanner.h"
+#include "core/index/list/list_scanner.h"
 
-namespace grape::index::partition {
+namespace grape::index::list {
 
 // Where the vector of an entry is. Without `data`, the entry is outdated.
 struct Place {
@@ -59,4 +59,4 @@ class Candidates {
     std::vector<std::pair<Place, const Estimate*>> places_;
 };
 
-}  // namespace grape::index::partition
+}  // namespace grape::index::list

@@ -1,10 +1,10 @@
-#include "core/index/partition/partition_search.h"
+#include "core/index/list/partition_search.h"
 
 #include <algorithm>
 #include <cmath>
 #include <limits>
 
-namespace grape::index::partition {
+namespace grape::index::list {
 namespace {
 
 using base::Status;
@@ -15,7 +15,7 @@ constexpr size_t kFirstRound = 4, kRoundMax = 32;
 
 }  // namespace
 
-PartitionWalk::PartitionWalk(const PartitionIndex& index, const FlatQuery& query, FindPlace find,
+PartitionWalk::PartitionWalk(const ListFile& index, const FlatQuery& query, FindPlace find,
                              double deviations)
     : index_(index),
       candidates_(index.space(), query, Candidates::Items::untested_rows, std::move(find),
@@ -25,7 +25,7 @@ PartitionWalk::PartitionWalk(const PartitionIndex& index, const FlatQuery& query
 std::vector<PartitionWalk::Near> PartitionWalk::estimate_centres() {
     std::vector<float> values;
     values.reserve(index_.partitions());
-    for (const CodeList& group : index_.groups()) candidates_.scanner().scan_all(group, 1, values);
+    for (const CodeList& group : index_.centres()) candidates_.scanner().scan_all(group, 1, values);
     GRAPE_DCHECK(values.size() == index_.partitions());
     std::vector<Near> out(values.size());
     for (uint32_t i = 0; i < out.size(); ++i) out[i] = {values[i], i};
@@ -49,8 +49,9 @@ Status PartitionWalk::scan_nearest(size_t count, std::vector<Near>& left,
     for (auto each = first; each != left.end(); ++each) index_.announce(each->second);
     for (auto each = left.end(); each != first;) {
         const uint32_t partition = (--each)->second;
-        GRAPE_ASSIGN(const PartitionIndex::HeldList held, index_.read(partition));
-        GRAPE_TRY(scan(held.list, partition));
+        ListFile::Held held;
+        GRAPE_ASSIGN(const CodeList list, index_.read(partition, held));
+        GRAPE_TRY(scan(list, partition));
         done.push_back(partition);
     }
     left.erase(first, left.end());
@@ -100,7 +101,7 @@ double deviations_for(float recall) {
 }
 
 // Each of the two limits would miss its share, so both are a little wider than measured.
-Status search_partitions(const PartitionIndex& index, const FlatQuery& query, const FindPlace& find,
+Status search_partitions(const ListFile& index, const FlatQuery& query, const FindPlace& find,
                          float recall, uint64_t results) {
     constexpr double kMoreReach = 1.1, kMoreRanks = 1.5;
     const ReachCurve& curve = index.curve();
@@ -137,4 +138,16 @@ Status search_partitions(const PartitionIndex& index, const FlatQuery& query, co
     return walk.candidates().finish();
 }
 
-}  // namespace grape::index::partition
+// The oldest file is the largest, and gives the others a bound.
+Status search_partitions(const ListSet& partitions, const FlatQuery& query, const FindPlace& find,
+                         float recall, uint64_t results) {
+    for (const ListSet::Part& part : partitions.parts()) {
+        const auto find_own = [&](const Estimate& entry) -> base::Result<Place> {
+            return part.newer != nullptr && part.newer->test(entry.item) ? Place() : find(entry);
+        };
+        GRAPE_TRY(search_partitions(*part.file, query, find_own, recall, results));
+    }
+    return {};
+}
+
+}  // namespace grape::index::list

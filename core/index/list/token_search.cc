@@ -1,4 +1,4 @@
-#include "core/index/partition/token_search.h"
+#include "core/index/list/token_search.h"
 
 #include <algorithm>
 #include <bit>
@@ -8,7 +8,7 @@
 
 #include "core/index/max_sim.h"
 
-namespace grape::index::partition {
+namespace grape::index::list {
 namespace {
 
 using base::Result;
@@ -29,7 +29,7 @@ struct TokenGroup {
 };
 
 // The usual distance of a vector from its centre. For products, relative to its length.
-double usual_radius(const PartitionIndex& index) {
+double usual_radius(const ListFile& index) {
     constexpr uint32_t kSample = 32;
     const Space& space = index.space();
     double radii = 0, lengths = 0;
@@ -38,7 +38,7 @@ double usual_radius(const PartitionIndex& index) {
         const double radius =
             index.radius(static_cast<uint32_t>(uint64_t{i} * index.partitions() / kSample)) *
             (space.is_dot() ? 0.75 : 1);
-        const CodeList& group = index.groups()[i * index.groups().size() / kSample];
+        const CodeList& group = index.centres()[i * index.centres().size() / kSample];
         radii += radius * radius;
         lengths += space.product(group.centre(), group.centre()) + radius * radius +
                    group.header().usual_radius * group.header().usual_radius;
@@ -133,7 +133,7 @@ class Gains {
 
 class TokenSearch {
   public:
-    TokenSearch(const PartitionIndex& index, const TokenQuery& query, const FindPlace& find)
+    TokenSearch(const ListFile& index, const TokenQuery& query, const FindPlace& find)
         : index_(index),
           query_(query),
           find_(find),
@@ -148,7 +148,7 @@ class TokenSearch {
     Status score(uint32_t row);
     bool is_done(uint32_t patience) const;
 
-    const PartitionIndex& index_;
+    const ListFile& index_;
     const TokenQuery& query_;
     const FindPlace& find_;
     MaxSim max_sim_;
@@ -164,15 +164,15 @@ void TokenSearch::find_centres(size_t count) {
     constexpr double kNoBound = std::numeric_limits<double>::infinity();
     const auto order = [](const Estimate& each) { return std::pair(each.likely, each.item); };
     groups_.clear();
-    for (uint32_t i = 0; i < index_.groups().size(); ++i) {
-        const double value = scanner_.scan(index_.groups()[i], 0, -kNoBound, 0, centres_);
+    for (uint32_t i = 0; i < index_.centres().size(); ++i) {
+        const double value = scanner_.scan(index_.centres()[i], 0, -kNoBound, 0, centres_);
         groups_.emplace_back(value, i);
     }
     std::ranges::sort(groups_);
     centres_.clear();
     double bound = kNoBound;
     for (const auto& [value, group] : groups_) {
-        scanner_.scan(index_.groups()[group], 0, bound, 0, centres_);
+        scanner_.scan(index_.centres()[group], 0, bound, 0, centres_);
         if (centres_.size() < 2 * count) continue;
         const auto last = centres_.begin() + static_cast<std::ptrdiff_t>(count - 1);
         std::ranges::nth_element(centres_, last, {}, order);
@@ -194,9 +194,10 @@ Status TokenSearch::add_gains(const TokenGroup& group, uint32_t token, size_t pr
     const float cutoff = centres_[std::min(probes / kCutoffPart, centres_.size() - 1)].likely;
     for (const Estimate& centre : centres_) index_.announce(centre.item);
     for (const Estimate& centre : centres_) {
-        GRAPE_ASSIGN(const PartitionIndex::HeldList held, index_.read(centre.item));
+        ListFile::Held held;
+        GRAPE_ASSIGN(const CodeList list, index_.read(centre.item, held));
         entries_.clear();
-        scanner_.scan(held.list, 0, cutoff, 0, entries_);
+        scanner_.scan(list, 0, cutoff, 0, entries_);
         for (const Estimate& entry : entries_) {
             if (query_.test != nullptr && !query_.test->may_match(entry.item)) continue;
             // Vectors that are too long have no estimate.
@@ -236,7 +237,7 @@ bool TokenSearch::is_done(uint32_t patience) const {
 Result<bool> TokenSearch::run(EffortStep step) {
     constexpr double kScoredPerResult =
         16;  // times the patience, before more partitions are scanned
-    const uint64_t rows = index_.count();
+    const uint64_t rows = index_.rows();
     const uint64_t matching = query_.test ? std::min(rows, query_.test->count_max()) : rows;
     // Results that are many, or pass a filter, lie further away.
     const double depth = std::sqrt(std::max(1.0, static_cast<double>(query_.results) / 10) *
@@ -274,7 +275,7 @@ Result<bool> TokenSearch::run(EffortStep step) {
 
 }  // namespace
 
-TokenEffort effort_for(const PartitionIndex& index, float recall) {
+TokenEffort effort_for(const ListFile& index, float recall) {
     const ReachCurve& curve = index.curve();
     const size_t step = ReachCurve::step_of(recall);
     if (step == curve.recalls.size() || curve.ranks[step] < 1 || curve.ranks[step] > kEffortMax) {
@@ -283,10 +284,10 @@ TokenEffort effort_for(const PartitionIndex& index, float recall) {
     return {static_cast<uint32_t>(curve.ranks[step]), curve.recalls[step]};
 }
 
-Result<bool> search_tokens(const PartitionIndex& index, const TokenQuery& query,
-                           const FindPlace& find, uint32_t effort) {
+Result<bool> search_tokens(const ListFile& index, const TokenQuery& query, const FindPlace& find,
+                           uint32_t effort) {
     GRAPE_DCHECK(index.is_multi() && effort >= 1 && effort <= kEffortMax);
     return TokenSearch(index, query, find).run(kEffortSteps[effort - 1]);
 }
 
-}  // namespace grape::index::partition
+}  // namespace grape::index::list

@@ -1,4 +1,4 @@
-#include "core/index/partition/code_list.h"
+#include "core/index/list/code_list.h"
 
 #include <algorithm>
 #include <bit>
@@ -8,7 +8,7 @@
 
 #include "core/vector/convert.h"
 
-namespace grape::index::partition {
+namespace grape::index::list {
 namespace {
 
 using vector::Datatype;
@@ -228,4 +228,4 @@ void CodeList::copy_entry(uint32_t index, uint8_t* entry) const {
     }
 }
 
-}  // namespace grape::index::partition
+}  // namespace grape::index::list

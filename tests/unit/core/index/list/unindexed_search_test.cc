@@ -1,5 +1,5 @@
 // Searches for vectors that are not in the graph. Their recall is measured against exact search.
-#include "core/index/unindexed/unindexed_search.h"
+#include "core/index/list/unindexed_search.h"
 
 #include <atomic>
 #include <thread>
@@ -8,7 +8,7 @@
 #include "core/base/radix.h"
 #include "tests/unit/core/index/graph/graph_fixture.h"
 
-namespace grape::index::unindexed {
+namespace grape::index::list {
 namespace {
 
 using graph::clumped;
@@ -29,9 +29,9 @@ class OneInSeven final : public RowTest {
 
 // The graph contains the first 500 vectors. Each of the two segments holds half of all vectors. One
 // fifth of the vectors is deleted.
-class World {
+class NewVectors {
   public:
-    explicit World(TestVectors vectors, base::MemoryBudget* memory = nullptr)
+    explicit NewVectors(TestVectors vectors, base::MemoryBudget* memory = nullptr)
         : vectors_(std::move(vectors)) {
         const GraphShape& shape = vectors_.shape;
         unindexed_ = std::make_unique<UnindexedVectors>(
@@ -98,7 +98,7 @@ TEST(UnindexedVectors, are_found_by_every_distance_and_type) {
          {Distance::cosine, Distance::dot, Distance::euclid, Distance::manhattan}) {
         for (const Datatype datatype : {Datatype::f32, Datatype::f16, Datatype::u8}) {
             SCOPED_TRACE(base::cat(int(distance), " ", int(datatype)));
-            World world(make_vectors(graph_shape(70, distance, datatype), 6000, 1));
+            NewVectors world(make_vectors(graph_shape(70, distance, datatype), 6000, 1));
             OneInSeven filter;
             EXPECT_GE(world.recall(), 0.995);
             EXPECT_GE(world.recall(&filter), 0.995);
@@ -118,7 +118,7 @@ TEST(UnindexedVectors, are_found_when_topics_arrive_one_after_the_other) {
                            &vectors.stored[i * vectors.shape.row_bytes()]);
             if (i % 200 == 0) vectors.queries.push_back(clumped(random, topic, 0.3F));
         }
-        World world(std::move(vectors));
+        NewVectors world(std::move(vectors));
         ASSERT_TRUE(world.unindexed().encode(world.segments).ok());
         EXPECT_GE(world.recall(), 0.99) << int(distance);
     }
@@ -143,7 +143,7 @@ TEST(UnindexedVectors, come_first_for_their_own_values_among_near_duplicates) {
             for (float& value : own) value *= 3;
         }
         store(5001, own);
-        World world(std::move(vectors));
+        NewVectors world(std::move(vectors));
         for (int round = 0; round < 8; ++round) {
             EXPECT_EQ(world.search(own, true).front().row, TestVectors::row(5001));
         }
@@ -157,13 +157,13 @@ TEST(UnindexedVectors, are_found_among_zero_vectors) {
         for (size_t i = 500; i < 6000; ++i) {
             if (i % step != 1) std::memset(vectors.stored.data() + i * bytes, 0, bytes);
         }
-        World world(std::move(vectors));
+        NewVectors world(std::move(vectors));
         EXPECT_GE(world.recall(), 0.995) << step;
     }
 }
 
 TEST(UnindexedVectors, of_later_commits_are_not_found) {
-    World world(make_vectors(graph_shape(64), 3000, 3));
+    NewVectors world(make_vectors(graph_shape(64), 3000, 3));
     ASSERT_TRUE(world.unindexed().encode(world.segments).ok());
     for (uint32_t length = 1500; length > 0; length /= 2) {
         world.segments.back().length = length;
@@ -172,7 +172,7 @@ TEST(UnindexedVectors, of_later_commits_are_not_found) {
 }
 
 TEST(UnindexedVectors, lose_their_codes_with_their_run) {
-    World world(make_vectors(graph_shape(64), 3000, 5));
+    NewVectors world(make_vectors(graph_shape(64), 3000, 5));
     ASSERT_TRUE(world.unindexed().encode(world.segments).ok());
     const size_t before = world.unindexed().heap_bytes();
     EXPECT_GT(before, 2000u * 24);
@@ -185,7 +185,7 @@ TEST(UnindexedVectors, are_found_without_memory_for_codes) {
     for (const uint64_t bytes : {uint64_t{0}, uint64_t{100'000}}) {
         base::MemoryBudget memory(bytes);
         {
-            World world(make_vectors(graph_shape(64), 30000, 7), &memory);
+            NewVectors world(make_vectors(graph_shape(64), 30000, 7), &memory);
             EXPECT_GE(world.recall(), 0.995);
             EXPECT_LE(memory.used(), bytes);
         }
@@ -194,7 +194,7 @@ TEST(UnindexedVectors, are_found_without_memory_for_codes) {
 }
 
 TEST(UnindexedVectors, are_encoded_and_searched_by_many_threads) {
-    World world(make_vectors(graph_shape(48), 60000, 6));
+    NewVectors world(make_vectors(graph_shape(48), 60000, 6));
     std::atomic<size_t> wrong{0};
     std::vector<std::thread> threads;
     for (int i = 0; i < 4; ++i) {
@@ -210,4 +210,4 @@ TEST(UnindexedVectors, are_encoded_and_searched_by_many_threads) {
 }
 
 }  // namespace
-}  // namespace grape::index::unindexed
+}  // namespace grape::index::list

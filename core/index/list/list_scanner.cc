@@ -1,4 +1,4 @@
-#include "core/index/partition/list_scanner.h"
+#include "core/index/list/list_scanner.h"
 
 #include <algorithm>
 #include <bit>
@@ -8,7 +8,7 @@
 
 #include "core/index/graph/neighbour_codes.h"
 
-namespace grape::index::partition {
+namespace grape::index::list {
 namespace {
 
 constexpr double kNoValue = -std::numeric_limits<double>::infinity();
@@ -158,4 +158,4 @@ void ListScanner::scan_all(const CodeList& list, double deviations, std::vector<
     });
 }
 
-}  // namespace grape::index::partition
+}  // namespace grape::index::list

@@ -6,12 +6,18 @@
 // Centres is immutable once it is made. An Assigner belongs to one thread.
 #pragma once
 
-#include "core/index/partition/list_scanner.h"
+#include "core/index/list/list_scanner.h"
 #include "core/index/workers.h"
 
-namespace grape::index::partition {
+namespace grape::index::list {
 
 inline constexpr uint32_t kCentreBits = 2;
+
+// How the entries of a cell are stored. `packed` ones refer to the centre of their group, and each
+// is one stretch of bytes, so that a search can take any selection of them. `blocks` make the cell
+// a *partition*: a CodeList with its own centre, whose codes are finer and faster to scan as a
+// whole. The values are stored.
+enum class Layout : uint8_t { packed = 0, blocks = 1 };
 
 struct Centres {
     std::vector<float> values;                 // of all partitions, one after the other
@@ -37,11 +43,8 @@ base::Result<std::vector<float>> mean_of(const Space& space, const VectorSegment
 // Chooses partitions for vectors: nearly always the one with the nearest centre.
 class Assigner {
   public:
-    // The centre to which codes refer.
-    enum class Origin : uint8_t { partition, group };
-
     // `space` and `centres` must outlive this object.
-    Assigner(const Space& space, const Centres& centres, Origin origin = Origin::partition);
+    Assigner(const Space& space, const Centres& centres, Layout layout);
     // Writes the entry of a stored vector, and returns its partition.
     uint32_t encode(const uint8_t* stored, uint32_t row, uint8_t* entry);
 
@@ -58,4 +61,4 @@ class Assigner {
     std::vector<Estimate> near_;
 };
 
-}  // namespace grape::index::partition
+}  // namespace grape::index::list

@@ -1,11 +1,11 @@
-#include "core/index/partition/token_measure.h"
+#include "core/index/list/token_measure.h"
 
 #include <algorithm>
 
 #include "core/index/max_sim.h"
 #include "core/vector/convert.h"
 
-namespace grape::index::partition {
+namespace grape::index::list {
 namespace {
 
 using base::Result;
@@ -39,7 +39,7 @@ Result<std::vector<uint8_t>> make_tokens(const Space& space, const FindPlace& fi
 }
 
 // Returns nothing if most searches give up.
-Result<std::optional<float>> recall_with(const PartitionIndex& index, const FindPlace& find,
+Result<std::optional<float>> recall_with(const ListFile& index, const FindPlace& find,
                                          std::span<const TokenProbe> probes, uint32_t effort,
                                          const std::function<bool()>& stop) {
     const RowsAscending order;
@@ -65,9 +65,9 @@ Result<std::optional<float>> recall_with(const PartitionIndex& index, const Find
 
 }  // namespace
 
-Result<ReachCurve> measure_efforts(const PartitionIndex& index, const FindPlace& find,
+Result<ReachCurve> measure_efforts(const ListFile& index, const FindPlace& find,
                                    std::span<const uint32_t> rows,
-                                   const std::function<Status(const VisitRow&)>& for_each_row,
+
                                    const std::function<bool()>& stop) {
     const RowsAscending order;
     std::vector<TokenProbe> probes;
@@ -78,15 +78,18 @@ Result<ReachCurve> measure_efforts(const PartitionIndex& index, const FindPlace&
         probes.push_back({std::move(tokens), own, TopK(kTokenResults, order)});
     }
     MaxSim max_sim(index.space().shape());
-    GRAPE_TRY(for_each_row([&](const Place& place) -> Status {
+    std::vector<uint32_t> all;
+    GRAPE_TRY(index.for_each_row([&all](uint32_t, uint32_t row) { all.push_back(row); }));
+    for (const uint32_t row : all) {
+        GRAPE_ASSIGN(const Place place, find({.item = row}));
+        if (GRAPE_NEVER(place.data == nullptr)) return Status::make_internal("a row has no vector");
         if (stop()) return Status::make_cancelled("partitions: stopped");
         GRAPE_ASSIGN(const VectorBlock block, place.data->block(place.position, 1));
         for (TokenProbe& probe : probes) {
             if (std::ranges::count(probe.own, place.row) != 0) continue;
             probe.exact.offer({max_sim.key(probe.tokens, block.at(block.first)), place.row});
         }
-        return {};
-    }));
+    }
     ReachCurve out;
     size_t step = 0;
     for (uint32_t effort = 1; effort <= kEffortMax && step < out.recalls.size(); ++effort) {
@@ -101,4 +104,4 @@ Result<ReachCurve> measure_efforts(const PartitionIndex& index, const FindPlace&
     return out;
 }
 
-}  // namespace grape::index::partition
+}  // namespace grape::index::list

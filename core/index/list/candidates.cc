@@ -1,11 +1,11 @@
-#include "core/index/partition/candidates.h"
+#include "core/index/list/candidates.h"
 
 #include <algorithm>
 #include <tuple>
 
 #include "core/vector/convert.h"
 
-namespace grape::index::partition {
+namespace grape::index::list {
 
 using base::Status;
 
@@ -101,4 +101,4 @@ Status Candidates::score(std::span<const Estimate> entries) {
     return {};
 }
 
-}  // namespace grape::index::partition
+}  // namespace grape::index::list

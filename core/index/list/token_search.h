@@ -1,4 +1,4 @@
-// Searches a PartitionIndex of multi-vectors (Scheerer et al., "WARP", 2025). Each token of the
+// Searches a ListFile of multi-vectors (Scheerer et al., "WARP", 2025). Each token of the
 // query scans its nearest partitions; tokens that lie close together do so as one. A row *gains* by
 // how much its best entry there is nearer than the centres that follow. The rows with the highest
 // sums of gains get exact scores.
@@ -13,10 +13,10 @@
 // Thread-safe if concurrent calls use different heaps and row tests.
 #pragma once
 
-#include "core/index/partition/candidates.h"
-#include "core/index/partition/partition_index.h"
+#include "core/index/list/candidates.h"
+#include "core/index/list/list_file.h"
 
-namespace grape::index::partition {
+namespace grape::index::list {
 
 inline constexpr uint32_t kEffortMax = 7;
 
@@ -32,11 +32,11 @@ struct TokenEffort {
     uint32_t effort = 0;  // 0: scan
     float recall = 1;
 };
-TokenEffort effort_for(const PartitionIndex& index, float recall);
+TokenEffort effort_for(const ListFile& index, float recall);
 
 // Adds the best rows of the index to the query's heap. Returns false if it has given up, because a
 // scan is hardly slower. The heap then has only some of them.
-base::Result<bool> search_tokens(const PartitionIndex& index, const TokenQuery& query,
+base::Result<bool> search_tokens(const ListFile& index, const TokenQuery& query,
                                  const FindPlace& find, uint32_t effort);
 
-}  // namespace grape::index::partition
+}  // namespace grape::index::list

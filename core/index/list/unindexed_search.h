@@ -1,5 +1,5 @@
 // UnindexedVectors: approximate search of the vectors that are neither in the graph nor in the
-// partitions. It scans small codes (partition/code_list.h), and computes exact scores for the
+// partitions. It scans small codes (code_list.h), and computes exact scores for the
 // vectors that may be results, and for those that have no code yet.
 //
 // Codes are kept in memory only, until their segment is gone. Writers and background work make
@@ -15,9 +15,9 @@
 
 #include "core/base/memory_budget.h"
 #include "core/base/mutex.h"
-#include "core/index/partition/code_list.h"
+#include "core/index/list/code_list.h"
 
-namespace grape::index::unindexed {
+namespace grape::index::list {
 
 class SegmentCodes;
 
@@ -44,11 +44,11 @@ class UnindexedVectors {
     bool has_codes() const;
     std::shared_ptr<SegmentCodes> codes_of(const SegmentView& segment) GRAPE_EXCLUDES(mutex_);
 
-    const partition::Space space_;
+    const Space space_;
     base::MemoryBudget* const memory_;
     mutable base::Mutex mutex_;
     std::map<std::weak_ptr<const VectorSegment>, std::shared_ptr<SegmentCodes>, std::owner_less<>>
         codes_ GRAPE_GUARDED_BY(mutex_);
 };
 
-}  // namespace grape::index::unindexed
+}  // namespace grape::index::list
