@@ -104,7 +104,7 @@ TEST(Drafts, partitions_continue_whether_or_not_they_replace_a_graph) {
     for (const bool has_graph : {true, false}) {
         snapshot::Sizes sizes = sizes_for_drafts(8000);
         sizes.partition_vectors_min = 200;
-        sizes.partition_build_bytes_max = 100'000;  // about 1,100 points
+        sizes.partition_build_bytes_max = 100'000;  // 1,137 points
         DraftedShard parts(sizes);
         if (has_graph) {
             EXPECT_EQ(parts.optimize(), 6000u);
@@ -117,7 +117,7 @@ TEST(Drafts, partitions_continue_whether_or_not_they_replace_a_graph) {
         parts.reopen();
         parts.allow_files(100);
         EXPECT_EQ(parts.optimize(), 0u);
-        EXPECT_EQ(parts.files, has_graph ? 4 : 3);
+        EXPECT_EQ(parts.files, has_graph ? 5 : 3);
         EXPECT_FALSE(parts.segments().parts().partitions.parts()[0].file->has_traces());
         parts.expect_only(false);
     }

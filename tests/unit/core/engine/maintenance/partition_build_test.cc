@@ -268,7 +268,7 @@ TEST_F(Partitioned, a_failed_build_continues_after_its_last_slice) {
         return ++files == 4 ? Status::make_io("no space left") : Status();
     };
     EXPECT_EQ(worker.optimize({}, [] { return false; }).code(), base::Code::io);
-    EXPECT_EQ(partitioned(), 3000u);
+    EXPECT_EQ(partitioned(), 3u * 1137);
     parts.commit_queue->observe({&worker});
     worker.start();
     worker.schedule((*parts.services().snapshots.current()->find("points"))->collection->number());

@@ -127,7 +127,9 @@ TEST_F(Tenants, new_points_are_listed_in_the_background) {
                            R"(], "payload": {"t": "new"}}})"));
     const auto list_files = [&] {
         return std::ranges::count_if(graph_files(), [](const std::string& file) {
-            return storage::read_bytes(file).find("GLS1") != std::string::npos;
+            const std::string bytes = storage::read_bytes(file);
+            const size_t footer = bytes.find("GLS1");
+            return footer != std::string::npos && bytes.at(footer + 40) == 0;  // packed
         });
     };
     EXPECT_EQ(list_files(), 1);
