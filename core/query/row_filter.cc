@@ -9,15 +9,12 @@ using base::Status;
 
 namespace {
 
-// Gives the list up if a pass over all rows is faster.
+// Sorting many would take longer than any search gains from their order.
 void sort_few(RowSets& sets) {
     constexpr size_t kWordsPerSortedRow = 16;
-    if (!sets.few || std::ranges::is_sorted(*sets.few)) return;
-    if (sets.few->size() * kWordsPerSortedRow < sets.possible.words().size()) {
+    if (sets.few && sets.few->size() * kWordsPerSortedRow < sets.possible.words().size() &&
+        !std::ranges::is_sorted(*sets.few))
         std::ranges::sort(*sets.few);
-    } else {
-        sets.few.reset();
-    }
 }
 
 // With an index that is `nested`, `is_empty` asks whether one element of the array lacks the field.
@@ -111,7 +108,8 @@ bool RowFilter::passes_deferred(uint32_t row) const {
 }
 
 void RowFilter::prepare_for(uint64_t candidates) const {
-    if (candidates >= count_ / index::field::check::ColumnCheck::kListedPerCheck) complete();
+    const auto pays = [candidates](const auto& each) { return each.pays_for(candidates); };
+    if (std::ranges::none_of(deferred_, pays)) complete();
 }
 
 void RowFilter::complete() const {

@@ -154,12 +154,11 @@ index::field::EntrySink Finder::adding_to(RowSets& out) const {
 Status Finder::add_segment(const index::field::FieldSegment& segment,
                            const index::field::FieldLookup& lookup, RowSets& out,
                            ColumnChecks* deferred) const {
-    constexpr uint64_t kRowsPerWord = 64;
     const index::field::check::CachedAnswer answer(segment, lookup, rows_.answers());
     std::shared_ptr<const RowBitset> found = answer.find();
     if (found == nullptr) {
-        const uint64_t words = (rows_.high() + kRowsPerWord - 1) / kRowsPerWord;
-        GRAPE_ASSIGN(const bool is_done, segment.find_if_few(lookup, words, adding_to(out)));
+        GRAPE_ASSIGN(const bool is_done,
+                     segment.find_if_few(lookup, out.few_max(), adding_to(out)));
         if (is_done) return {};
     }
     out.few.reset();
@@ -328,13 +327,13 @@ Result<RowSets> Finder::find(const Filter& filter, ColumnChecks* deferred) const
 }  // namespace
 
 void RowSets::add(uint32_t row) {
-    if (few && few->size() >= possible.words().size()) few.reset();
+    if (few && few->size() >= few_max()) few.reset();
     if (few && row < possible.size() && !possible.test(row)) few->push_back(row);
     possible.set(row);
 }
 
 void RowSets::add(std::span<const uint32_t> rows, const RowBitset& among) {
-    if (few && few->size() + rows.size() > possible.words().size()) few.reset();
+    if (few && few->size() + rows.size() > few_max()) few.reset();
     uint32_t* next = nullptr;
     if (few) {
         few->resize(few->size() + rows.size());

@@ -26,6 +26,7 @@ struct RowSets {
     // Adds those of the rows that are in `among`.
     void add(std::span<const uint32_t> rows, const index::field::RowBitset& among);
     void add(uint32_t row);
+    size_t few_max() const { return 2 * possible.words().size(); }
     bool any() const { return few ? !few->empty() : possible.any(); }
     bool exact() const { return !sure.has_value(); }
     const index::field::RowBitset& surely() const { return sure ? *sure : possible; }

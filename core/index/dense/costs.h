@@ -19,7 +19,7 @@ struct Costs {
     static constexpr double read = 6000;
     // One row that a filter has to list first; one whose entry in the lists is looked up; and one
     // entry whose row is tested.
-    static constexpr double completed_row = 3, looked_up_row = 20, tested_entry = 3.5;
+    static constexpr double completed_row = 1, looked_up_row = 14, tested_entry = 3.5;
 
     double bytes() const {
         return static_cast<double>(vector::row_bytes(shape.datatype, shape.dim));

@@ -27,7 +27,7 @@ class PlannedFilter : public RowTest {
     virtual void prepare_for(uint64_t candidates) const = 0;
     // The rows that may match.
     virtual const field::RowBitset& possible() const = 0;
-    // The same rows in ascending order, if they are known without a pass over all rows. The list
+    // The same rows in any order, if they are known without a pass over all rows. The list
     // keeps the rows that matches() rejects later.
     virtual const std::optional<std::vector<uint32_t>>& few_rows() const = 0;
 };

@@ -34,6 +34,7 @@ class BitsetCache {
     void insert(uint64_t segment, std::string_view lookup, std::shared_ptr<const RowBitset> rows);
     void clear();
     size_t bytes() const;
+    uint64_t bytes_max() const { return bytes_max_; }
 
   private:
     struct Entry {

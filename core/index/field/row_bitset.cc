@@ -4,12 +4,22 @@
 
 #include "core/base/bytes.h"
 #include "core/base/check.h"
+#include "core/base/system/cpu.h"
 
 namespace grape::index::field {
 namespace {
 
 // Empty blocks are skipped. Smaller ones would often be empty by chance, which costs more.
 constexpr size_t kWordsOfBlock = 64;
+
+#if defined(__x86_64__) && !defined(__POPCNT__)
+[[gnu::target("popcnt")]] uint32_t count_with_instruction(std::span<const uint64_t> words) {
+    uint32_t count = 0;
+#pragma GCC unroll 4
+    for (const uint64_t word : words) count += static_cast<uint32_t>(__builtin_popcountll(word));
+    return count;
+}
+#endif
 
 }  // namespace
 
@@ -85,27 +95,14 @@ std::vector<uint32_t> RowBitset::list(size_t count) const {
     return rows;
 }
 
-// Adds the bits of 16 words by byte, which the compiler does with vectors.
 uint32_t RowBitset::count() const {
-    constexpr uint64_t kOnes = 0x0101010101010101, kPairs = 0x00FF00FF00FF00FF;
-    const auto by_byte = [](uint64_t word) {
-        word -= word >> 1 & 0x55 * kOnes;
-        word = (word & 0x33 * kOnes) + (word >> 2 & 0x33 * kOnes);
-        return (word + (word >> 4)) & 0x0F * kOnes;
-    };
-    size_t count = 0, i = 0;
-    for (; i + kWordsOfBlock <= words_.size(); i += kWordsOfBlock) {
-        if (!any_of(i, i + kWordsOfBlock)) continue;
-        uint64_t pairs = 0;
-        for (size_t part = 0; part < kWordsOfBlock; part += kWordsOfBlock / 4) {
-            uint64_t bytes = 0;
-            for (size_t k = 0; k < kWordsOfBlock / 4; ++k) bytes += by_byte(words_[i + part + k]);
-            pairs += (bytes & kPairs) + (bytes >> 8 & kPairs);
-        }
-        count += static_cast<size_t>(pairs * 0x0001000100010001 >> 48);
-    }
-    for (; i < words_.size(); ++i) count += base::bit_count(words_[i]);
-    return static_cast<uint32_t>(count);
+#if defined(__x86_64__) && !defined(__POPCNT__)
+    // Every CPU with AVX has it.
+    if (base::system::cpu_has(base::system::X86::avx)) return count_with_instruction(words_);
+#endif
+    uint32_t count = 0;
+    for (const uint64_t word : words_) count += base::bit_count(word);
+    return count;
 }
 
 bool RowBitset::any() const {

@@ -76,6 +76,8 @@ base::Result<ListSet> ListSet::of(std::vector<Part> parts, std::span<const Segme
             ++part.listed;
         }));
     }
+    while (table->first_gap < rows_high && table->entries[table->first_gap] != no_entry)
+        ++table->first_gap;
     ListSet out;
     out.parts_ = std::move(parts);
     out.entries_ = table->entries.data();
@@ -139,7 +141,9 @@ void ListSet::remove_unused() {
 std::vector<uint32_t> ListSet::unlisted(const field::RowBitset& rows) const {
     std::vector<uint32_t> out;
     const std::span<const uint64_t> wanted = rows.words(), known = table_->rows.words();
-    for (uint32_t i = 0; i < wanted.size(); ++i) {
+    // Usually only the newest rows lack an entry.
+    const uint32_t first = outdated_.empty() ? table_->first_gap / 64 : 0;
+    for (uint32_t i = first; i < wanted.size(); ++i) {
         const uint64_t listed = i < known.size() ? known[i] & ~outdated_.word(i) : 0;
         for (uint64_t word = wanted[i] & ~listed; word != 0; word &= word - 1)
             out.push_back(i * 64 + static_cast<uint32_t>(std::countr_zero(word)));

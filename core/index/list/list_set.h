@@ -67,6 +67,7 @@ class ListSet {
     struct Table {
         std::vector<uint32_t> entries;  // by row
         field::RowBitset rows;          // those with an entry
+        uint32_t first_gap = 0;         // all rows before it have one
     };
 
     std::vector<Part> parts_;

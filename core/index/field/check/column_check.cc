@@ -1,5 +1,7 @@
 #include "core/index/field/check/column_check.h"
 
+#include "core/index/field/field_scan.h"
+
 namespace grape::index::field::check {
 
 using base::Result;
@@ -12,6 +14,19 @@ std::optional<KeyRange> as_range(const FieldLookup& lookup) {
     const auto* set = std::get_if<KeySet>(&lookup);
     if (set == nullptr || set->except || set->keys.size() != 1) return std::nullopt;
     return KeyRange{set->keys[0], set->keys[0] + '\0'};
+}
+
+Result<PartSpan> ordinals_in(const FieldSection& section, const KeyRange& range) {
+    GRAPE_ASSIGN(const uint32_t first, section.lower_bound(range.low));
+    GRAPE_ASSIGN(const uint32_t end, range.high ? section.lower_bound(*range.high)
+                                                : Result<uint32_t>(section.value_count()));
+    return PartSpan{first, std::max(first, end)};
+}
+
+Result<PartSpan> postings_in(const FieldSection& section, PartSpan ordinals) {
+    if (ordinals.size() == 0) return PartSpan();
+    return section.postings_of(static_cast<uint32_t>(ordinals.begin),
+                               static_cast<uint32_t>(ordinals.end));
 }
 
 }  // namespace
@@ -30,9 +45,61 @@ std::shared_ptr<const RowBitset> CachedAnswer::find() const {
 
 Result<std::shared_ptr<const RowBitset>> CachedAnswer::list(uint32_t high) const {
     auto found = std::make_shared<RowBitset>(high);
-    GRAPE_TRY(segment_.find(lookup_, *found));
+    if (const uint64_t size = slice_size(high); size != 0) {
+        GRAPE_ASSIGN(const PartSpan ordinals,
+                     ordinals_in(segment_.section(), std::get<KeyRange>(lookup_)));
+        GRAPE_ASSIGN(const PartSpan postings, postings_in(segment_.section(), ordinals));
+        GRAPE_TRY(add_slices(postings, size, *found));
+    } else {
+        GRAPE_TRY(segment_.find(lookup_, *found));
+    }
     if (answers_ != nullptr) answers_->insert(file_, key_, found);
     return std::shared_ptr<const RowBitset>(std::move(found));
+}
+
+// A slice has at least a row for each word of its bitset.
+uint64_t CachedAnswer::slice_size(uint32_t high) const {
+    constexpr uint64_t kSlicesMax = 32, kSlicesMin = 4, kCacheParts = 4;
+    if (answers_ == nullptr || !std::holds_alternative<KeyRange>(lookup_)) return 0;
+    const uint64_t words = high / 64 + 1, postings = segment_.header().postings;
+    const uint64_t slices = std::bit_floor(std::min(
+        {kSlicesMax, postings / words, answers_->bytes_max() / kCacheParts / (8 * words)}));
+    return slices < kSlicesMin ? 0 : (postings - 1) / slices + 1;
+}
+
+uint64_t CachedAnswer::work_of(PartSpan postings, uint32_t high) const {
+    constexpr uint64_t kRowsPerListed = 256;  // in a bitset that is added
+    const uint64_t size = slice_size(high);
+    if (size == 0) return postings.size();
+    return std::min(postings.size(), size + (postings.size() / size + 4) * high / kRowsPerListed);
+}
+
+base::Status CachedAnswer::add_postings(PartSpan postings, RowBitset& out) const {
+    return for_each_posting(segment_.section(), postings, [&out](std::span<const uint32_t> rows) {
+        out.set(rows);
+        return base::Status();
+    });
+}
+
+base::Status CachedAnswer::add_slices(PartSpan postings, uint64_t size, RowBitset& out) const {
+    for (uint64_t first = postings.begin / size * size; first < postings.end; first += size) {
+        const PartSpan slice{first, std::min<uint64_t>(first + size, segment_.header().postings)};
+        if (slice.begin < postings.begin || slice.end > postings.end) {
+            GRAPE_TRY(add_postings(
+                {std::max(slice.begin, postings.begin), std::min(slice.end, postings.end)}, out));
+            continue;
+        }
+        const std::string key =
+            base::cat("slice ", segment_.id(), ":", slice.begin, "-", slice.end);
+        std::shared_ptr<const RowBitset> rows = answers_->find(file_, key);
+        if (rows == nullptr) {
+            const auto made = std::make_shared<RowBitset>(out.size());
+            GRAPE_TRY(add_postings(slice, *made));
+            answers_->insert(file_, key, rows = made);
+        }
+        out.or_with(*rows);
+    }
+    return {};
 }
 
 bool CachedAnswer::note_use() const {
@@ -55,15 +122,15 @@ Result<std::optional<ColumnCheck>> ColumnCheck::make(const SegmentUse& use,
         section.blob().placement() == storage::Placement::cold) {
         return none;
     }
-    GRAPE_ASSIGN(const uint32_t first, section.lower_bound(range->low));
-    GRAPE_ASSIGN(const uint32_t end, range->high ? section.lower_bound(*range->high)
-                                                 : Result<uint32_t>(section.value_count()));
-    if (first >= end) return none;
-    GRAPE_ASSIGN(const PartSpan postings, section.postings_of(first, end));
-    if (CachedAnswer(segment, lookup, use.answers).note_use()) return none;
+    GRAPE_ASSIGN(const PartSpan ordinals, ordinals_in(section, *range));
+    if (ordinals.size() == 0) return none;
+    GRAPE_ASSIGN(const PartSpan postings, postings_in(section, ordinals));
+    const CachedAnswer answer(segment, lookup, use.answers);
+    if (answer.note_use()) return none;
     ColumnCheck out(use, lookup);
-    out.ordinals_ = {first, end};
+    out.ordinals_ = ordinals;
     out.matches_ = postings.size();
+    out.listing_work_ = answer.work_of(postings, use.current->size());
     return std::optional(std::move(out));
 }
 

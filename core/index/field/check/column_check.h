@@ -21,6 +21,8 @@ struct SegmentUse {
 };
 
 // The answer of a segment to a lookup, in the cache if there is one. The lookup must outlive it.
+// Ranges rarely repeat. So the cache also keeps the rows of equal *slices* of the postings, and a
+// range only lists those at its ends.
 class CachedAnswer {
   public:
     CachedAnswer(const FieldSegment& segment, const FieldLookup& lookup, BitsetCache* answers);
@@ -31,8 +33,15 @@ class CachedAnswer {
     base::Result<std::shared_ptr<const RowBitset>> list(uint32_t high) const;
     // Returns whether this was called before for the same lookup, as far as the cache remembers.
     bool note_use() const;
+    // The work of list() for the postings of a range, in rows, once its slices are in the cache.
+    uint64_t work_of(PartSpan postings, uint32_t high) const;
 
   private:
+    // 0 if slices do not pay, or do not fit into the cache.
+    uint64_t slice_size(uint32_t high) const;
+    base::Status add_postings(PartSpan postings, RowBitset& out) const;
+    base::Status add_slices(PartSpan postings, uint64_t size, RowBitset& out) const;
+
     const FieldSegment& segment_;
     const FieldLookup& lookup_;
     BitsetCache* answers_;
@@ -42,20 +51,20 @@ class CachedAnswer {
 
 class ColumnCheck {
   public:
-    static constexpr uint64_t kListedPerCheck = 16;  // rows that take as long
-
     // Returns nothing if listing is the better or the only way.
     static base::Result<std::optional<ColumnCheck>> make(const SegmentUse& use,
                                                          const FieldLookup& lookup);
 
     // Whether checking so many rows is faster than list_rejected().
-    bool pays_for(uint64_t rows) const { return rows * kListedPerCheck < matches_; }
+    bool pays_for(uint64_t rows) const { return rows * kListedPerCheck < listing_work_; }
     base::Result<bool> rejects(uint32_t row) const;
     base::Result<RowBitset> list_rejected() const;
     // Returns nothing if that would take as long as listing them.
     base::Result<std::optional<uint64_t>> count_rejected() const;
 
   private:
+    static constexpr uint64_t kListedPerCheck = 16;  // rows that take as long
+
     ColumnCheck(const SegmentUse& use, FieldLookup lookup)
         : use_(use), lookup_(std::move(lookup)) {}
     // False also if the segment has no entry of the row.
@@ -65,6 +74,7 @@ class ColumnCheck {
     FieldLookup lookup_;
     PartSpan ordinals_;     // of the keys that match
     uint64_t matches_ = 0;  // their postings
+    uint64_t listing_work_ = 0;
 };
 
 }  // namespace grape::index::field::check
