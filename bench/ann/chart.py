@@ -12,6 +12,7 @@ import sys
 # engine: (label, colour, dash pattern). The colours are distinguishable with colour blindness.
 STYLES = {
     "grape": ("Grape", "#6a1b9a", "none"),
+    "grape-partitions": ("Grape, no graph", "#6a1b9a", "5 3"),
     "symphonyqg": ("SymphonyQG", "#d55e00", "none"),
     "symphonyqg-8bit": ("SymphonyQG 8-bit", "#d55e00", "2 2"),
     "scann": ("ScaNN", "#009e73", "5 3"),
@@ -76,7 +77,7 @@ def panel(summary, rows):
 
     yield text(PLOT_WIDTH / 2, -9, f'{summary["set"]} ({summary["vectors"]:,} × {summary["dim"]})',
                attributes=' font-weight="bold"')
-    yield text(PLOT_WIDTH / 2, PLOT_HEIGHT + 33, "recall@10")
+    yield text(PLOT_WIDTH / 2, PLOT_HEIGHT + 33, f'recall@{summary.get("results", 10)}')
     yield text(-PLOT_HEIGHT / 2, -46, "queries per second, one thread",
                attributes=' transform="rotate(-90)"')
     for recall in RECALL_TICKS:
@@ -119,7 +120,8 @@ def write(result, path):
         parts.append(f'<g transform="translate({x} {y})">{symbol}{text(30, 4, label, "start")}</g>')
     for i, summary in enumerate(result["summary"]):
         x, y = LEFT + i % COLUMNS * PANEL_WIDTH, top + TOP + i // COLUMNS * PANEL_HEIGHT
-        rows = [row for row in result["rows"] if row["set"] == summary["set"]]
+        rows = [row for row in result["rows"]
+                if (row["set"], row.get("results")) == (summary["set"], summary.get("results"))]
         parts += [f'<g transform="translate({x} {y})">', *panel(summary, rows), "</g>"]
     with open(path, "w", encoding="utf-8") as file:
         file.write("\n".join(parts) + "\n</svg>\n")

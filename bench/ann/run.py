@@ -2,6 +2,7 @@
 """Compares Grape with other nearest-neighbour libraries: recall, speed, build time and memory.
 
 usage: run.py --library FILE --out FILE.json [--sets fashion,lsi] [--peers scann,hnswlib] [--rows N]
+              [--results 10 100]
 
 Writes the results to FILE.json and a chart to FILE.svg, and prints Markdown tables.
 
@@ -11,7 +12,8 @@ per query and, separately, with one batch request.
 
 Each engine is measured with several search settings, called `effort` in the results. Efforts are
 chosen on the first half of the queries and measured on the second half. QPS is the median of three
-rounds, in which the engines take turns. The summary of each data set also contains Grape's recall
+rounds, in which the engines take turns. The speed at a recall comes from a smoothed curve (curves.py).
+The summary of each data set also contains Grape's recall
 with default settings, the speed of the other engines at that recall, and Grape's wall-clock speed
 with one and two threads. An engine that cannot run on this machine is reported as skipped.
 """
@@ -34,8 +36,8 @@ os.environ.update(OMP_WAIT_POLICY="passive", OPENBLAS_NUM_THREADS="1")
 import chart
 import peers
 import sets
+from curves import speed_at
 
-K = 10
 ROUNDS = 3
 TARGETS = (0.95, 0.99)
 RECALL_MAX = 0.997  # leaves a margin, so that the second half of the queries also reaches 0.99
@@ -67,24 +69,24 @@ class Engine:
         self.peer, self.search, self.costs = peer, search, costs
         self.vectors, self.distance = vectors, distance
 
-    def run(self, queries, truth, effort):
+    def run(self, queries, truth, effort, k):
         """Returns (recall, QPS)."""
-        prepared = peers.prepared(self.peer, queries, K, effort)
+        prepared = peers.prepared(self.peer, queries, k, effort)
         start = time.process_time()
-        found = self.search(prepared, K, effort)
+        found = self.search(prepared, k, effort)
         seconds = time.process_time() - start
         if hasattr(self.peer, "ids"):
-            found = self.peer.ids(found, K)
+            found = self.peer.ids(found, k)
         return sets.recall(self.vectors, queries, truth, found, self.distance), len(queries) / seconds
 
-    def choose_efforts(self, queries, truth):
+    def choose_efforts(self, queries, truth, k):
         """Returns a list of efforts. A sweep ends at a recall above RECALL_MAX. If the engine has
         several sweeps, each also ends when recall levels off, and only the Pareto front is kept."""
         several, tried = len(self.peer.sweeps) > 1, {}
         for sweep in self.peer.sweeps:
             previous = 0
-            for effort in sweep:
-                recall, _ = tried[effort] = self.run(queries, truth, effort)
+            for effort in (each for each in sweep if peers.keeps_enough(each, k)):
+                recall, _ = tried[effort] = self.run(queries, truth, effort, k)
                 if recall > RECALL_MAX or (several and recall - previous < RECALL_GAIN_MIN):
                     break
                 previous = recall
@@ -105,38 +107,39 @@ def build(name, vectors, distance):
     peer = kind(vectors.shape[1], distance)
     peer.build(vectors)
     costs = {"build_cpu_s": round(cpu_seconds() - cpu, 2),
-             "memory_bytes": max(0, resident_bytes() - before)}
+             "memory_bytes": max(0, resident_bytes() - before),
+             "disk_ratio": peer.disk_bytes() / vectors.nbytes if hasattr(peer, "disk_bytes") else None}
     batch = Engine(peer, peer.batch, vectors, distance, costs)
     if hasattr(peer, "single"):
         return {name: Engine(peer, peer.single, vectors, distance, costs), name + "-batch": batch}
     return {name: batch}
 
 
-def measure(engines, queries, truth):
+def measure(engines, queries, truth, k):
     """Returns {name: {effort: (recall, QPS)}} for the second half of the queries."""
     half = len(queries) // 2
-    chosen = {name: engine.choose_efforts(queries[:half], truth[:half])
+    chosen = {name: engine.choose_efforts(queries[:half], truth[:half], k)
               for name, engine in engines.items()}
     chosen["grape"].append(engines["grape"].peer.default_effort)
     runs = {}
     for _ in range(ROUNDS):
         for name, engine in engines.items():
             # Warms up the CPU caches, which contain the data of the previous engine.
-            engine.run(queries[half:], truth[half:], chosen[name][0])
+            engine.run(queries[half:], truth[half:], chosen[name][0], k)
             for effort in chosen[name]:
                 runs.setdefault((name, effort), []).append(
-                    engine.run(queries[half:], truth[half:], effort))
+                    engine.run(queries[half:], truth[half:], effort, k))
     return {name: {effort: tuple(map(statistics.median, zip(*runs[name, effort])))
                    for effort in efforts} for name, efforts in chosen.items()}
 
 
-def speed_by_threads(grape, queries):
+def speed_by_threads(grape, queries, k):
     """Returns {threads: wall-clock QPS} at the default `ef`. Each thread has its own share of the
     queries. The threads run in parallel, because ctypes releases the interpreter lock."""
     def search_until(end, part):
         count = 0
         while time.perf_counter() < end:
-            count += len(grape.single(part, K, grape.default_effort))
+            count += len(grape.single(part, k, grape.default_effort))
         return count
 
     speeds = {1: [], 2: []}
@@ -149,50 +152,39 @@ def speed_by_threads(grape, queries):
     return {str(threads): round(statistics.median(qps), 1) for threads, qps in speeds.items()}
 
 
-def speed_at(points, target):
-    """Returns the QPS at the recall `target`, interpolated between the fastest (recall, QPS) point
-    that reaches it and the nearest faster point. Returns None if no point reaches the target."""
-    above = [(qps, recall) for recall, qps in points if recall >= target]
-    if not above:
-        return None
-    high_speed, high = max(above)
-    below = [(recall, qps) for recall, qps in points if qps > high_speed]
-    if not below:
-        return round(high_speed, 1)
-    low, low_speed = max(below)
-    return round(low_speed + (target - low) / (high - low) * (high_speed - low_speed), 1)
+def summarise(name, engines, others, data, k):
+    vectors, queries, distance = data
+    grape = engines["grape"].peer
+    measured = measure(engines, queries, sets.furthest_true(vectors, queries, k, distance), k)
+    recall, qps = measured["grape"].pop(grape.default_effort)
+    rows = [{"set": name, "results": k, "engine": engine, "effort": effort, "threads": 1,
+             "recall": round(point[0], 5), "qps": round(point[1], 1), **engines[engine].costs}
+            for engine, points in measured.items() for effort, point in points.items()]
+    return rows, {
+        "set": name, "results": k, "vectors": len(vectors), "dim": vectors.shape[1],
+        "qps_at": {engine: {str(target): speed_at(points.values(), target) for target in TARGETS}
+                   for engine, points in measured.items()},
+        **{cost: {engine: engines[engine].costs[cost] for engine in engines}
+           for cost in ("build_cpu_s", "memory_bytes", "disk_ratio")},
+        "default": {"recall": round(recall, 5), "qps": round(qps, 1),
+                    "wall_qps_by_threads": speed_by_threads(grape, queries, k),
+                    "qps_of_others": {engine: speed_at(measured[engine].values(), recall)
+                                      for engine in others}}}
 
 
 def run_set(name, others, arguments):
-    vectors, queries, distance = sets.load(arguments.folder, name, arguments.rows,
-                                           arguments.queries)
-    truth = sets.furthest_true(vectors, queries, K, distance)
+    """Returns the rows and the summary for each number of results."""
+    data = vectors, _, distance = sets.load(arguments.folder, name, arguments.rows, arguments.queries)
     engines = {}
     try:
         for engine in ("grape", *others):
             say(f"{name}: building {engine}")
             engines.update(build(engine, vectors, distance))
         say(f"{name}: searching")
-        grape = engines["grape"].peer
-        measured = measure(engines, queries, truth)
-        by_threads = speed_by_threads(grape, queries)
+        return [summarise(name, engines, others, data, k) for k in arguments.results]
     finally:
         for peer in {engine.peer for engine in engines.values()}:
             peer.close()
-    recall, qps = measured["grape"].pop(grape.default_effort)
-    rows = [{"set": name, "engine": engine, "effort": effort, "threads": 1,
-             "recall": round(point[0], 5), "qps": round(point[1], 1), **engines[engine].costs}
-            for engine, points in measured.items() for effort, point in points.items()]
-    return rows, {
-        "set": name, "vectors": len(vectors), "dim": vectors.shape[1],
-        "qps_at": {engine: {str(target): speed_at(points.values(), target) for target in TARGETS}
-                   for engine, points in measured.items()},
-        "build_cpu_s": {engine: engines[engine].costs["build_cpu_s"] for engine in engines},
-        "memory_bytes": {engine: engines[engine].costs["memory_bytes"] for engine in engines},
-        "default": {"recall": round(recall, 5), "qps": round(qps, 1),
-                    "wall_qps_by_threads": by_threads,
-                    "qps_of_others": {engine: speed_at(measured[engine].values(), recall)
-                                      for engine in others}}}
 
 
 def thousands(qps):
@@ -208,19 +200,24 @@ def print_table(header, rows):
 def print_tables(result):
     def cell(summary, engine):
         speeds = " / ".join(map(thousands, summary["qps_at"][engine].values()))
-        return f"{speeds}; {summary['build_cpu_s'][engine]:.1f}; {summary['memory_bytes'][engine] / 1e6:.0f}"
+        disk = summary["disk_ratio"][engine]
+        return (f"{speeds}; {summary['build_cpu_s'][engine]:.1f}; {summary['memory_bytes'][engine] / 1e6:.0f}" +
+                (f"; {disk:.2f}" if disk else ""))
+
+    def heading(summary):
+        return f"{summary['set']}, {summary['results']} results"
 
     def default_cells(default):
         one, two = default["wall_qps_by_threads"].values()
         return f"{default['recall']:.3f}", thousands(one), thousands(two), f"{two / one:.2f}"
 
     summaries = result["summary"]
-    title = f"QPS at recall {' / '.join(map(str, TARGETS))}; build CPU seconds; memory, MB"
-    print_table([title, *(summary["set"] for summary in summaries)],
+    title = f"QPS at recall {' / '.join(map(str, TARGETS))}; build CPU seconds; memory, MB; disk / vectors"
+    print_table([title, *map(heading, summaries)],
                 [[engine, *(cell(summary, engine) for summary in summaries)]
                  for engine in summaries[0]["qps_at"]])
     print_table(["Grape, default `ef`", "recall", "QPS, 1 thread", "QPS, 2 threads", "ratio"],
-                [[summary["set"], *default_cells(summary["default"])] for summary in summaries])
+                [[heading(summary), *default_cells(summary["default"])] for summary in summaries])
     for engine, reason in result["skipped"].items():
         print(f"**Skipped: {engine}** ({reason})\n")
 
@@ -242,11 +239,13 @@ def parse_arguments():
         description="Compares Grape with other nearest-neighbour libraries.")
     parser.add_argument("--library", dest="shared_object", required=True,
                         help="path of libann_grape.so")
-    parser.add_argument("--sets", type=names_from(sets.FILES), default=",".join(sets.FILES),
+    parser.add_argument("--sets", type=names_from([*sets.FILES, sets.MILLION]), default=",".join(sets.FILES),
                         help="data sets, separated by commas (default: %(default)s)")
     parser.add_argument("--peers", type=names_from(peers.OTHERS),
                         default=",".join(peers.OTHERS),
                         help="engines besides Grape, separated by commas (default: %(default)s)")
+    parser.add_argument("--results", type=int, nargs="+", default=[10],
+                        help="numbers of results of a search (default: 10)")
     parser.add_argument("--rows", type=int,
                         help="maximum number of vectors per data set (default: all)")
     parser.add_argument("--out", required=True, help="file for the results, in JSON")
@@ -269,11 +268,11 @@ def main():
             result["skipped"][name] = reason
         else:
             package = peers.load(name).package
-            result["versions"][name] = f"{package} {importlib.metadata.version(package)}"
+            result["versions"][name] = package and f"{package} {importlib.metadata.version(package)}"
     for name in arguments.sets:
-        rows, summary = run_set(name, list(result["versions"]), arguments)
-        result["rows"] += rows
-        result["summary"].append(summary)
+        for rows, summary in run_set(name, list(result["versions"]), arguments):
+            result["rows"] += rows
+            result["summary"].append(summary)
         with open(arguments.out, "w", encoding="utf-8") as file:
             json.dump(result, file, indent=1)
         chart.write(result, os.path.splitext(arguments.out)[0] + ".svg")

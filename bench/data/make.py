@@ -102,6 +102,22 @@ def colbert() -> Contents:
     return numpy.vstack(parts), numpy.cumsum([len(part) for part in parts]), queries
 
 
+def resnet() -> Contents:
+    """What ResNet-50 sees in the images at twice their size, before its last layer."""
+    model = AutoModel.from_pretrained("microsoft/resnet-50").to(memory_format=torch.channels_last)
+    mean, deviation = (torch.tensor(each).view(1, 3, 1, 1) for each in ([0.485, 0.456, 0.406], [0.229, 0.224, 0.225]))
+
+    def features(pixels: Array) -> Array:
+        parts = []
+        for batch in torch.tensor(pixels).view(-1, 1, 28, 28).split(128):
+            enlarged = torch.nn.functional.interpolate(batch / 255, scale_factor=2, mode="bilinear")
+            with torch.inference_mode():
+                parts.append(model((enlarged - mean) / deviation).pooler_output.flatten(1).numpy())
+        return numpy.vstack(parts).astype(numpy.float16)
+
+    return features(images("train")[:25_000]), features(images("t10k")[:2000])
+
+
 def topics(dim: int, norm: str | None) -> Array:
     """TF-IDF and SVD of all definitions and examples, in a fixed random order."""
     entries, examples = wordnet.read(WORDNET)
@@ -130,6 +146,7 @@ SETS: dict[str, tuple[Callable[[], Contents], tuple[str, ...]]] = {
     "dot": (dot, ("dot128-base.npy", "dot128-query.npy")),
     "gloss": (gloss, ("gloss384-base-i8.npy", "gloss384-query-i8.npy", "gloss384-payload.jsonl.gz")),
     "mpnet": (mpnet, ("mpnet768-base.npy", "mpnet768-query.npy")),
+    "resnet": (resnet, ("resnet2048-base-f16.npy", "resnet2048-query-f16.npy")),
     "colbert": (colbert, ("colbert128-base-f16.npy", "colbert128-ends.npy", "colbert128-query-f16.npy")),
 }
 

@@ -41,9 +41,7 @@ bench_data() {
 
 # `./dev bench ann --sets fashion,lsi --peers symphonyqg,hnswlib --rows 50000 --out FILE.json`
 bench_ann() {
-    local python
-    python=$(peer_folder peers install_ann_peers)
-    "$python" bench/ann/run.py --library "$BUILD/release/bench/ann/libann_grape.so" "$@"
+    run_with_peers bench/ann/run.py --library "$BUILD/release/bench/ann/libann_grape.so" "$@"
 }
 
 # `./dev bench arm --sets gloss --functions 20`

@@ -12,6 +12,7 @@ Each module has a class `Peer` with these members:
   single(queries, k, effort)    optional: the same, but with one call per query
   prepare(queries, k, effort)   optional, not timed: converts the queries for batch()
   ids(results, k)               optional, not timed: converts the results of batch() to ids
+  disk_bytes()                  optional: the size of its files
   close()                       releases the engine and its files
 """
 
@@ -25,6 +26,8 @@ import numpy
 # A module is imported only if its engine is measured.
 FILES = {
     "grape": "grape_peer.py",
+    "grape-python": "grape_python_peer.py",
+    "grape-partitions": "grape_partitions_peer.py",
     "symphonyqg": "symphonyqg_peer.py",
     "symphonyqg-8bit": "symphonyqg_8bit_peer.py",
     "scann": "scann_peer.py",
@@ -37,7 +40,7 @@ FILES = {
 }
 OTHERS = tuple(name for name in FILES if name != "grape")
 CORES = len(os.sched_getaffinity(0))
-EF_VALUES = (10, 14, 20, 28, 40, 56, 80, 112, 160, 224, 320, 448, 640)
+EF_VALUES = (10, 14, 20, 28, 40, 56, 80, 100, 128, 160, 224, 320, 448, 640)
 # For indexes with partitions, an effort is (partitions to scan, candidates to rescore).
 PARTITION_SWEEPS = tuple(
     tuple((probes, candidates) for probes in (1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64, 96, 160))
@@ -46,6 +49,12 @@ PARTITION_SWEEPS = tuple(
 
 def partition_count(vectors):
     return round(2 * len(vectors) ** 0.5)
+
+
+def keeps_enough(effort, k):
+    """Whether an effort has at least k candidates. Efforts below 1 are recalls."""
+    candidates = effort[1] if isinstance(effort, tuple) else effort
+    return candidates < 1 or candidates >= k
 
 
 def load(name):
