@@ -47,6 +47,7 @@ class TopK {
         return k_ != 0 && candidate.key <= bound_ &&
                (heap_.size() < k_ || before(candidate, heap_.front()));
     }
+    size_t wanted() const { return k_; }
     size_t size() const { return heap_.size(); }
     const std::vector<Candidate>& unordered() const { return heap_; }
     // Returns the candidates, nearest first, and empties the heap.

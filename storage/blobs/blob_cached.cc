@@ -181,7 +181,7 @@ const uint8_t* CachedBlob::peek(uint64_t offset, uint64_t size) const {
 
 // The CPU itself prefetches the rest.
 void CachedBlob::announce(uint64_t offset, uint64_t size) const {
-    constexpr uint64_t kBytesMax = 256, kLine = 64;
+    constexpr uint64_t kBytesMax = 1024, kLine = 64;
     const uint8_t* const from = map_->data() + BlobLayout::page_offset(0) + offset;
     for (uint64_t i = 0; i < std::min(size, kBytesMax); i += kLine)
         __builtin_prefetch(from + i, 0, 2);

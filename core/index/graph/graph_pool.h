@@ -130,14 +130,18 @@ class Frontier {
     // Adds the entries and keeps the nearest `size_max`, which must not decrease during a search.
     void add(std::span<const double> entries, size_t size_max) {
         constexpr size_t kShort = 16, kLong = 32;  // the sizes that have kernels
+        constexpr size_t kPassedMax = 256;         // a pass through a longer list takes too long
         if (entries.empty()) return;
-        if (const size_t room = first_ + size_max + kLong; entries_.size() < room)
+        if (const size_t room = first_ + size_max + 2 * kLong; entries_.size() < room)
             entries_.resize(2 * room);
         double* const first = entries_.data() + first_;
         size_t size = end_ - first_;
         if (size_max <= kLong) {
             kernels_->insert[size_max > kShort ? 1 : 0](first, size, entries.data(),
                                                         entries.size());
+            size = std::min(size + entries.size(), size_max);
+        } else if (kernels_->insert_long != nullptr && size <= kPassedMax) {
+            kernels_->insert_long(first, size, entries.data(), entries.size());
             size = std::min(size + entries.size(), size_max);
         } else {
             for (const double each : entries) {

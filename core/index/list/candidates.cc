@@ -1,8 +1,8 @@
 #include "core/index/list/candidates.h"
 
 #include <algorithm>
-#include <tuple>
 
+#include "core/index/list/lowest.h"
 #include "core/vector/convert.h"
 
 namespace grape::index::list {
@@ -55,22 +55,33 @@ base::Result<double> Candidates::add(const CodeList& list, uint32_t number,
 
 // Steps grow, because a filter may reject most candidates.
 Status Candidates::score_until(float Estimate::*value) {
-    const auto is_later = [](const Estimate& a, const Estimate& b) {
-        return std::tie(a.likely, a.list, a.item) > std::tie(b.likely, b.list, b.item);
+    constexpr size_t kStepMin = 12;
+    const auto key_of = [](const Estimate& each) {
+        return uint64_t{ordered_bits(each.likely)} << 32 | each.item;
     };
-    for (std::ptrdiff_t step = 12;; step += step / 4) {
-        const double most = bound();
-        std::erase_if(pending_, [most](const Estimate& each) { return each.least > most; });
-        auto first = std::partition(pending_.begin(), pending_.end(),
-                                    [&](const Estimate& each) { return each.*value > most; });
-        if (first == pending_.end()) return {};
-        if (pending_.end() - first > step) {
-            std::nth_element(first, pending_.end() - step, pending_.end(), is_later);
-            first = pending_.end() - step;
-        }
-        GRAPE_TRY(score({first, pending_.end()}));
-        pending_.erase(first, pending_.end());
+    std::span<Estimate> left = pending_;
+    // First those that are due. The bound only falls, so no other one becomes due.
+    std::span<Estimate> due = left.first(move_to_front(
+        left, [value, most = bound()](const Estimate& each) { return !(each.*value > most); }));
+    for (size_t step = std::max(kStepMin, query_.top->wanted() / 4); !due.empty();
+         step += step / 4) {
+        const size_t size =
+            std::min(std::max(step, query_.top->wanted() - query_.top->size()), due.size());
+        move_lowest_to_front(due, size, key_of);
+        GRAPE_TRY(score(due.first(size)));
+        left = left.subspan(size);
+        due = due.subspan(size);
+        due = due.first(move_to_front(
+            due, [value, most = bound()](const Estimate& each) { return !(each.*value > most); }));
     }
+    size_t kept = 0;
+    const double most = bound();
+    for (const Estimate each : left) {
+        pending_[kept] = each;
+        kept += each.least > most ? 0 : 1;
+    }
+    pending_.resize(kept);
+    return {};
 }
 
 Status Candidates::score(std::span<const Estimate> entries) {

@@ -212,10 +212,6 @@ void CodeList::make_block(uint32_t first, graph::AlignedBytes& out) const {
         std::memcpy(numbers + 4 * i, codes[i] + numbers_at, 4);
 }
 
-float CodeList::factor(uint32_t index) const {
-    return vector::f16_to_f32(base::load_le<uint16_t>(numbers(index) + 2)) * header_.unit / -2;
-}
-
 void CodeList::copy_entry(uint32_t index, uint8_t* entry) const {
     const float squares = vector::f16_to_f32(base::load_le<uint16_t>(numbers(index)));
     const EntryHeader own{item(index), squares * header_.unit * header_.unit, factor(index),

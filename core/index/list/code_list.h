@@ -6,6 +6,7 @@
 // Space and CodeList are immutable. An EntryEncoder belongs to one thread.
 #pragma once
 
+#include <bit>
 #include <optional>
 #include <span>
 #include <vector>
@@ -135,7 +136,11 @@ class CodeList {
     uint32_t item(uint32_t index) const {
         return base::load_le<uint32_t>(numbers(index) + (has_blocks() ? 4 * kBlockEntries : 4));
     }
-    float factor(uint32_t index) const;
+    // Stored numbers are not denormal, and those of factors not positive.
+    float factor(uint32_t index) const {
+        const uint32_t half = base::load_le<uint16_t>(numbers(index) + 2);
+        return std::bit_cast<float>((half & 0x7FFF) << 13) * 0x1p111F * header_.unit;
+    }
     void copy_entry(uint32_t index, uint8_t* entry) const;
 
   private:

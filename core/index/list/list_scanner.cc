@@ -36,10 +36,10 @@ std::pair<const uint8_t*, const uint8_t*> block_and_next(const CodeList& list, u
         return {room.data(), room.data()};
     }
     const uint8_t* const ahead = list.block(std::min(first + 2 * kBlockEntries, list.count() - 1));
-    // The kernel prefetches only the codes of a block, not its numbers.
+    // The kernel prefetches only the codes of a block, not its numbers and items.
     const uint8_t* const numbers = ahead + list.layout().code_bytes() * kBlockEntries;
-    __builtin_prefetch(numbers);
-    __builtin_prefetch(numbers + vector::codes::kCodeLineBytes);
+    for (size_t at = 0; at < size_t{8} * kBlockEntries; at += vector::codes::kCodeLineBytes)
+        __builtin_prefetch(numbers + at);
     return {list.block(first), ahead};
 }
 

@@ -4,6 +4,7 @@
 #include <bit>
 #include <cmath>
 
+#include "core/index/list/lowest.h"
 #include "core/index/list/partition_search.h"
 
 namespace grape::index::list {
@@ -25,12 +26,6 @@ struct Patience {
 Patience patience_for(float recall) {
     constexpr Patience kSteps[] = {{8, 1.3}, {12, 1.7}, {18, 2.4}, {25, 3}, {40, 5}, {1e9, 1e9}};
     return kSteps[ReachCurve::step_of(recall)];
-}
-
-// Has the order of the floats. NaN, which only a damaged file gives, lies at one end.
-uint32_t ordered_bits(float value) {
-    const auto bits = std::bit_cast<uint32_t>(value);
-    return bits >> 31 != 0 ? ~bits : bits | 1u << 31;
 }
 
 }  // namespace
@@ -243,7 +238,7 @@ Status ListSearch::run(const FlatQuery& query, const FindPlace& find, float reca
             const auto size = static_cast<size_t>(
                 std::min<uint64_t>(left, std::max<uint64_t>(expected, doubles ? done : 0)));
             const std::span<Ranked> rest = std::span(order).subspan(done);
-            std::ranges::nth_element(rest, rest.begin() + static_cast<std::ptrdiff_t>(size));
+            move_lowest_to_front(rest, size, std::identity());
             GRAPE_TRY(scan(rest.first(size), candidates));
             GRAPE_TRY(candidates.improve());
             done += size;

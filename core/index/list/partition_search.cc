@@ -4,6 +4,8 @@
 #include <cmath>
 #include <limits>
 
+#include "core/index/list/lowest.h"
+
 namespace grape::index::list {
 namespace {
 
@@ -35,26 +37,29 @@ std::vector<PartitionWalk::Near> PartitionWalk::estimate_centres() {
 Status PartitionWalk::scan_nearest(size_t count, std::vector<Near>& left,
                                    std::vector<uint32_t>& done) {
     // With the dot product, the best vectors are often far from the centres.
-    const auto rank = [this](const Near& near) {
-        const double radius = std::min(index_.radius(near.second), 1e30F);
-        return std::pair(near.first - candidates_.scanner().length() * radius / 2, near.second);
+    const auto key_of = [](double value, uint32_t partition) {
+        return uint64_t{ordered_bits(static_cast<float>(value))} << 32 | partition;
     };
-    const auto first = left.end() - static_cast<std::ptrdiff_t>(std::min(count, left.size()));
+    const auto dot_key_of = [&](const Near& near) {
+        const double radius = std::min(index_.radius(near.second), 1e30F);
+        return key_of(near.first - candidates_.scanner().length() * radius / 2, near.second);
+    };
+    count = std::min(count, left.size());
     if (index_.space().is_dot()) {
-        std::ranges::partial_sort(left.rbegin(), std::reverse_iterator(first), left.rend(), {},
-                                  rank);
+        move_lowest_to_front(std::span(left), count, dot_key_of);
     } else {
-        std::partial_sort(left.rbegin(), std::reverse_iterator(first), left.rend());
+        move_lowest_to_front(std::span(left), count,
+                             [&](const Near& near) { return key_of(near.first, near.second); });
     }
-    for (auto each = first; each != left.end(); ++each) index_.announce(each->second);
-    for (auto each = left.end(); each != first;) {
-        const uint32_t partition = (--each)->second;
+    const std::span<const Near> nearest = std::span(left).first(count);
+    for (const Near& each : nearest) index_.announce(each.second);
+    for (const Near& each : nearest) {
         ListFile::Held held;
-        GRAPE_ASSIGN(const CodeList list, index_.read(partition, held));
-        GRAPE_TRY(scan(list, partition));
-        done.push_back(partition);
+        GRAPE_ASSIGN(const CodeList list, index_.read(each.second, held));
+        GRAPE_TRY(scan(list, each.second));
+        done.push_back(each.second);
     }
-    left.erase(first, left.end());
+    left.erase(left.begin(), left.begin() + static_cast<std::ptrdiff_t>(count));
     return candidates_.improve();
 }
 
@@ -82,6 +87,13 @@ double PartitionWalk::value_beyond(double reach, double bound) const {
     if (index_.space().is_dot() || (is_cosine && bound >= 2)) return kEndless;
     const double distance = 2 * reach * std::sqrt(std::max(bound, 1e-36)) +
                             std::sqrt(std::max({nearest_, bound, 1e-36}));
+    return distance * distance;
+}
+
+double PartitionWalk::value_within(double reach, double bound) const {
+    if (index_.space().is_dot()) return -kEndless;
+    const double distance =
+        2 * reach * std::sqrt(std::max(bound, 1e-36)) + std::sqrt(std::max(nearest_, 1e-36));
     return distance * distance;
 }
 
@@ -125,13 +137,20 @@ Status search_partitions(const ListFile& index, const FlatQuery& query, const Fi
         const double bound = walk.candidates().bound();
         const double reach_max = kMoreReach * curve.reaches[now];
         const double far = walk.value_beyond(reach_max, bound);
-        std::erase_if(left, [&](const PartitionWalk::Near& near) {
-            if (near.first > far && std::isfinite(near.first + index.radius(near.second)))
-                return true;
+        const double sure = ranks_left < 1 ? -kEndless : walk.value_within(reach_max, bound);
+        const auto may_stay = [&](const PartitionWalk::Near& near) {
+            return !(near.first > far) | !std::isfinite(near.first + index.radius(near.second));
+        };
+        left.resize(move_to_front(std::span(left), may_stay));
+        const auto is_sure = [sure](const PartitionWalk::Near& near) { return near.first < sure; };
+        const auto unsure =
+            left.begin() + static_cast<std::ptrdiff_t>(move_to_front(std::span(left), is_sure));
+        const auto is_left_out = [&](const PartitionWalk::Near& near) {
             const double reach = walk.reach_of(near, bound);
             return reach > reach_max ||
                    (ranks_left < 1 && reach != -kEndless && !walk.is_beyond_nearest(near, bound));
-        });
+        };
+        left.erase(std::remove_if(unsure, left.end(), is_left_out), left.end());
         if (ranks_left >= 1)
             round = static_cast<size_t>(std::min(static_cast<double>(round), ranks_left));
     }

@@ -51,6 +51,8 @@ class PartitionWalk {
     // A quick test: no centre with a greater value is within this reach, unless its radius is
     // infinite.
     double value_beyond(double reach, double bound) const;
+    // The opposite: all centres with a lower value are within this reach.
+    double value_within(double reach, double bound) const;
     // Whether results may be further away than the usual vector of the nearest partition would be.
     bool is_beyond_nearest(const Near& near, double bound) const;
     Candidates& candidates() { return candidates_; }

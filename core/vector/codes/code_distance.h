@@ -77,6 +77,9 @@ struct SearchKernels {
     // Insert positive numbers into a sorted list of `size`, and keep the smallest 16 or 32. They
     // write that many places.
     void (*insert[2])(double* list, size_t size, const double* entries, size_t count);
+    // The same for longer lists, which keep all numbers. It may write 8 further places. Null if
+    // moving the numbers one by one is faster.
+    void (*insert_long)(double* list, size_t size, const double* entries, size_t count);
     // Arranges 32 codes like those of neighbours. `bytes` of each are read, a multiple of 16.
     void (*gather)(const uint8_t* const* codes, size_t bytes, uint8_t* block);
 };

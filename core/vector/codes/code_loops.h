@@ -154,5 +154,6 @@ void score_bits(const uint8_t* query, const uint8_t* const* rows, size_t count, 
              scale_to_tables<Lookup>,                                                             \
              subtract_floats,                                                                     \
              {insert_entries<Lookup, 16>, insert_entries<Lookup, 32>},                            \
+             Lookup::width > 16 ? insert_long<Lookup> : nullptr,                                  \
              gather_codes<Lookup>},                                                               \
     }

@@ -113,6 +113,16 @@ inline void subtract_floats(const float* values, const uint8_t* others, size_t s
     }
 }
 
+// Returns a part of a sorted list after two numbers were inserted. `before` is the part before it.
+template <class Lookup, class Doubles>
+[[gnu::always_inline]] inline Doubles merged(const Doubles& before, const Doubles& part,
+                                             const Doubles& low, const Doubles& high) {
+    Doubles one_up, two_up;
+    Lookup::move_up(before, part, one_up, two_up);
+    two_up = smaller<Lookup>(larger<Lookup>(two_up, high), part);
+    return smaller<Lookup>(larger<Lookup>(one_up, low), two_up);
+}
+
 // The list stays in registers, and there is no branch that the CPU could predict wrongly. Each step
 // merges it with two new entries, because it has to wait for the results of the step before.
 template <class Lookup, size_t places>
@@ -132,10 +142,7 @@ void insert_entries(double* list, size_t size, const double* entries, size_t cou
 #pragma GCC unroll 16
         for (size_t done = 0; done < kParts; ++done) {
             const size_t k = kParts - 1 - done;  // from the end, so that no part needs a copy
-            Doubles one_up, two_up;
-            Lookup::move_up(k == 0 ? Doubles{} : parts[k - 1], parts[k], one_up, two_up);
-            two_up = smaller<Lookup>(larger<Lookup>(two_up, high), parts[k]);
-            parts[k] = smaller<Lookup>(larger<Lookup>(one_up, low), two_up);
+            parts[k] = merged<Lookup>(k == 0 ? Doubles{} : parts[k - 1], parts[k], low, high);
         }
     };
     const double none = kNone;
@@ -146,6 +153,35 @@ void insert_entries(double* list, size_t size, const double* entries, size_t cou
 #pragma GCC unroll 16
     for (size_t k = 0; k < kParts; ++k) {
         __builtin_memcpy(list + k * kAtOnce, &parts[k], sizeof(Doubles));
+    }
+}
+
+// Each pass through the list inserts four entries.
+template <class Lookup>
+void insert_long(double* list, size_t size, const double* entries, size_t count) {
+    using Doubles = typename Lookup::Doubles;
+    constexpr size_t kAtOnce = Lookup::width / sizeof(double);
+    const double none = __builtin_huge_val();
+    const Doubles nones = none - Doubles{};
+    for (size_t at = size; at < size + count + kAtOnce; at += kAtOnce)
+        __builtin_memcpy(list + (at < size + count ? at : size + count), &nones, sizeof(nones));
+    for (size_t i = 0; i < count; i += 4) {
+        const auto entry = [&](size_t k) {
+            return *(i + k < count ? entries + i + k : &none) - Doubles{};
+        };
+        const Doubles a = entry(0), b = entry(1), c = entry(2), d = entry(3);
+        const Doubles low = smaller<Lookup>(a, b), high = larger<Lookup>(a, b);
+        const Doubles next_low = smaller<Lookup>(c, d), next_high = larger<Lookup>(c, d);
+        Doubles before = {}, next_before = {};
+        for (size_t at = 0; at < size + count; at += kAtOnce) {
+            Doubles part;
+            __builtin_memcpy(&part, list + at, sizeof(part));
+            const Doubles next = merged<Lookup>(before, part, low, high);
+            const Doubles last = merged<Lookup>(next_before, next, next_low, next_high);
+            __builtin_memcpy(list + at, &last, sizeof(last));
+            before = part;
+            next_before = next;
+        }
     }
 }
 

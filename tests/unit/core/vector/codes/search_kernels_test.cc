@@ -92,6 +92,27 @@ TEST(SearchKernels, gather_codes_like_a_plain_loop) {
     }
 }
 
+TEST(SearchKernels, insert_into_long_lists_in_order) {
+    std::mt19937_64 random(2);
+    for (size_t round = 0; round < 400; ++round) {
+        const size_t size = random() % 200, count = 1 + random() % 32;
+        std::vector<double> given(size + count + 8), entries(count);
+        for (double& each : given) each = static_cast<double>(1 + random() % 300);
+        for (double& each : entries) each = static_cast<double>(1 + random() % 300);
+        std::ranges::sort(std::span(given).first(size));
+        std::vector<double> wanted = entries;
+        wanted.insert(wanted.end(), given.data(), given.data() + size);
+        std::ranges::sort(wanted);
+        for (const SearchKernels* kernels : all_search_kernels()) {
+            if (kernels->insert_long == nullptr) continue;
+            std::vector<double> list = given;
+            kernels->insert_long(list.data(), size, entries.data(), count);
+            list.resize(wanted.size());
+            EXPECT_EQ(list, wanted);
+        }
+    }
+}
+
 TEST(SearchKernels, keep_the_smallest_entries_in_order) {
     std::mt19937_64 random(3);
     for (size_t round = 0; round < 400; ++round) {
