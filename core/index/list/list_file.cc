@@ -257,6 +257,12 @@ void ListFile::announce(uint32_t partition) const {
     blob_->announce(offsets_[partition], layout().list_bytes(size_of(partition)));
 }
 
+base::Bytes ListFile::bytes_of(uint32_t partition) const {
+    const auto size = static_cast<size_t>(layout().list_bytes(size_of(partition)));
+    const uint8_t* const data = blob_->peek(offsets_[partition], size);
+    return {data, data != nullptr ? size : 0};
+}
+
 Result<Centres> ListFile::read_all_centres() const {
     const size_t dim = space_.dim();
     Centres out;

@@ -135,6 +135,8 @@ class ListFile {
     std::span<const CodeList> centres() const { return centres_; }  // by group
     base::Result<CodeList> read(uint32_t partition, Held& held) const;
     void announce(uint32_t partition) const;
+    // Empty unless they are in memory. Only for prefetching.
+    base::Bytes bytes_of(uint32_t partition) const;
     base::Result<Centres> read_all_centres() const;
     // The size of the cell of an average vector, divided by that of an average cell.
     float crowding() const;

@@ -30,12 +30,19 @@ double product_margin(const CodeList& list, double length, double step, double d
 
 // The block that begins with an entry, which may be made in `room`, and the one to prefetch.
 std::pair<const uint8_t*, const uint8_t*> block_and_next(const CodeList& list, uint32_t first,
+                                                         base::Bytes expected,
                                                          graph::AlignedBytes& room) {
     if (!list.has_blocks()) {
         list.make_block(first, room);
         return {room.data(), room.data()};
     }
-    const uint8_t* const ahead = list.block(std::min(first + 2 * kBlockEntries, list.count() - 1));
+    const size_t block_bytes = list.layout().block_bytes();
+    const bool is_last = first + kBlockEntries >= list.count();
+    const bool ends =
+        first + 2 * kBlockEntries >= list.count() && expected.size() >= 2 * block_bytes;
+    const uint8_t* const ahead =
+        ends ? &expected[is_last ? block_bytes : 0]
+             : list.block(std::min(first + 2 * kBlockEntries, list.count() - 1));
     // The kernel prefetches only the codes of a block, not its numbers and items.
     const uint8_t* const numbers = ahead + list.layout().code_bytes() * kBlockEntries;
     for (size_t at = 0; at < size_t{8} * kBlockEntries; at += vector::codes::kCodeLineBytes)
@@ -81,6 +88,7 @@ template <typename Add>
 double ListScanner::estimate(const CodeList& list, double bound, double deviations, Frame* given,
                              Add add) {
     Frame& frame = given == nullptr || by_product_ ? own_ : *given;
+    const base::Bytes expected = std::exchange(expected_, {});
     const bool has_tables = by_product_ || (given != nullptr && given->step != 0);
     const CodeList::Header& header = list.header();
     const float* from = point_.values.data();
@@ -130,7 +138,7 @@ double ListScanner::estimate(const CodeList& list, double bound, double deviatio
     uint32_t values[kBlockEntries];
     for (uint32_t first = 0; first < list.count(); first += kBlockEntries) {
         const uint32_t left = list.count() - first;
-        const auto [block, ahead] = block_and_next(list, first, block_);
+        const auto [block, ahead] = block_and_next(list, first, expected, block_);
         uint32_t near = kernel(frame.tables.data(), block, ahead, kKernelZero, below, values);
         if (left < kBlockEntries) near &= (1u << left) - 1;
         for (; near != 0; near &= near - 1) {
@@ -144,9 +152,9 @@ double ListScanner::estimate(const CodeList& list, double bound, double deviatio
 double ListScanner::scan(const CodeList& list, uint32_t number, double bound, double deviations,
                          std::vector<Estimate>& out, Frame* frame) {
     const auto add = [&](uint32_t i, double least, double slack, double margin) {
-        const double likely = least + slack + 2 * margin * list.factor(i);
-        out.push_back({static_cast<float>(least),
-                       static_cast<float>(likely > least ? likely : least), list.item(i), number});
+        const auto low = static_cast<float>(least);
+        const auto likely = static_cast<float>(least + slack + 2 * margin * list.factor(i));
+        out.push_back({low, std::max(low, likely), list.item(i), number});
     };
     return estimate(list, bound, deviations, frame, add);
 }

@@ -41,6 +41,8 @@ class ListScanner {
     // standard deviations below the likely one. Returns the value of the centre.
     double scan(const CodeList& list, uint32_t number, double bound, double deviations,
                 std::vector<Estimate>& out, Frame* frame = nullptr);
+    // The next scan fetches the start of these bytes, of the list after it, while it ends.
+    void expect(base::Bytes list) { expected_ = list; }
     // Appends the least value of each entry, which is faster.
     void scan_all(const CodeList& list, double deviations, std::vector<float>& least,
                   Frame* frame = nullptr);
@@ -57,6 +59,7 @@ class ListScanner {
     double length_ = 0;
     std::vector<float> rest_;  // the point minus the last centre
     Frame own_;
+    base::Bytes expected_;
     graph::AlignedBytes block_;
 };
 

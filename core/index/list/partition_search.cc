@@ -52,8 +52,11 @@ Status PartitionWalk::scan_nearest(size_t count, std::vector<Near>& left,
                              [&](const Near& near) { return key_of(near.first, near.second); });
     }
     const std::span<const Near> nearest = std::span(left).first(count);
-    for (const Near& each : nearest) index_.announce(each.second);
+    for (const Near& each : index_.is_cold() ? nearest : nearest.first(0))
+        index_.announce(each.second);
     for (const Near& each : nearest) {
+        if (&each != &nearest.back())
+            candidates_.scanner().expect(index_.bytes_of((&each)[1].second));
         ListFile::Held held;
         GRAPE_ASSIGN(const CodeList list, index_.read(each.second, held));
         GRAPE_TRY(scan(list, each.second));
@@ -124,9 +127,12 @@ Status search_partitions(const ListFile& index, const FlatQuery& query, const Fi
     PartitionWalk walk(index, query, find, deviations_for(recall));
     std::vector<PartitionWalk::Near> left = walk.estimate_centres();
     std::vector<uint32_t> done;
-    for (size_t round = kFirstRound; !left.empty();) {
+    // Without a bound, every entry is a candidate. In memory, a further round costs less than that.
+    const auto first_round = static_cast<size_t>(
+        index.is_cold() ? kFirstRound : std::min<uint64_t>(results / 16 + 1, kFirstRound));
+    for (size_t round = first_round; !left.empty();) {
         GRAPE_TRY(walk.scan_nearest(round, left, done));
-        round = std::min(2 * round, kRoundMax);
+        round = std::min(std::max(2 * round, kFirstRound), kRoundMax);
         if (step == ReachCurve::recalls.size()) continue;
         // If most results come from elsewhere, misses matter less.
         const bool matters = walk.candidates().hits().size() * 4 > results || query.test != nullptr;
