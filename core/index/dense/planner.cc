@@ -94,7 +94,7 @@ Method Planner::way() const {
         const field::RowBitset& rows = wish_.filter->possible();
         lists_.emplace(*indexes_.lists, rows, wish_.filter->count_max());
     } else {
-        lists_.emplace(*indexes_.lists, possible_rows());
+        lists_.emplace(*indexes_.lists, possible_rows(), takes_all_listed());
     }
     return way();
 }
@@ -172,6 +172,15 @@ std::pair<double, double> Planner::costs_of_selecting() const {
     const double tested = compared / rows * indexes_.lists->entries_end();
     return {rows * Costs::looked_up_row,
             indexes_.lists->is_by_tenant() ? kImpossible : tested * Costs::tested_entry};
+}
+
+// If a search would compare most rows anyway, ranking their many cells costs more than it saves.
+bool Planner::takes_all_listed() const {
+    constexpr double kTimes = 2.2;
+    return !costs_.is_cold && !indexes_.lists->is_by_tenant() &&
+           static_cast<double>(matching()) <=
+               kTimes * static_cast<double>(
+                            list::rows_compared(matching(), wanted(), wish_.list_recall));
 }
 
 // Until the rows are selected, it assumes that they lie in few cells, and are listed like all rows.

@@ -78,7 +78,10 @@ class Planner {
     double cost_of_lists() const;
     // Of finding the entries of the rows: by looking up each row, and by testing entries.
     std::pair<double, double> costs_of_selecting() const;
-    bool tests_entries() const { return costs_of_selecting().second < costs_of_selecting().first; }
+    bool tests_entries() const {
+        return !takes_all_listed() && costs_of_selecting().second < costs_of_selecting().first;
+    }
+    bool takes_all_listed() const;
     double cost_of_unindexed() const;
     // Among the ways that were not tried, a scan, and not `except`.
     std::pair<double, Method> cheapest(Method except) const;

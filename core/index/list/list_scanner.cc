@@ -159,6 +159,10 @@ double ListScanner::scan(const CodeList& list, uint32_t number, double bound, do
     return estimate(list, bound, deviations, frame, add);
 }
 
+double ListScanner::value_of_centre(const CodeList& list) {
+    return estimate(list, kNoValue, 0, nullptr, [](uint32_t, double, double, double) {});
+}
+
 void ListScanner::scan_all(const CodeList& list, double deviations, std::vector<float>& least,
                            Frame* frame) {
     estimate(list, -kNoValue, deviations, frame, [&least](uint32_t, double value, double, double) {

@@ -41,6 +41,7 @@ class ListScanner {
     // standard deviations below the likely one. Returns the value of the centre.
     double scan(const CodeList& list, uint32_t number, double bound, double deviations,
                 std::vector<Estimate>& out, Frame* frame = nullptr);
+    double value_of_centre(const CodeList& list);
     // The next scan fetches the start of these bytes, of the list after it, while it ends.
     void expect(base::Bytes list) { expected_ = list; }
     // Appends the least value of each entry, which is faster.

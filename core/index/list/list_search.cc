@@ -37,8 +37,8 @@ uint64_t rows_compared(uint64_t rows, uint64_t results, float recall) {
     return static_cast<uint64_t>(std::min(least, static_cast<double>(rows)));
 }
 
-ListSearch::ListSearch(const ListSet& lists, std::span<const uint32_t> rows)
-    : lists_(lists), selected_(lists.entries_end()) {
+ListSearch::ListSearch(const ListSet& lists, std::span<const uint32_t> rows, bool takes_all)
+    : lists_(lists), takes_all_(takes_all), selected_(lists.entries_end()) {
     // The lookups have a loop of their own, so that their cache misses overlap.
     constexpr size_t kAtOnce = 256;
     for (size_t first = 0; first < rows.size(); first += kAtOnce) {
@@ -59,6 +59,8 @@ ListSearch::ListSearch(const ListSet& lists, std::span<const uint32_t> rows)
             if (part.first_entry + cell->end <= entry)
                 cell = std::ranges::upper_bound(cell, cells.end(), entry - part.first_entry, {},
                                                 &ListFile::Cell::end);
+            if (const ListFile::Group& group = part.file->groups()[cell->group]; takes_all)
+                cell = cells.begin() + group.first_cell + group.cells - 1;
             add_cell(part, static_cast<uint32_t>(cell - cells.begin()), entry);
             entry = selected_.next(cells_.back().end);
         }
@@ -146,7 +148,12 @@ Status ListSearch::rank_cells(ListScanner& scanner) {
             GRAPE_ASSIGN(const CodeList centres, file.read_centres(*group.place, group.held));
             group.centre = centres.centre();
             values.clear();
-            scanner.scan_all(centres, 0, values, &group.frame);
+            if (takes_all_) {
+                values.assign(centres.count(),
+                              static_cast<float>(scanner.value_of_centre(centres)));
+            } else {
+                scanner.scan_all(centres, 0, values, &group.frame);
+            }
         }
         double value = values[cell.number - group.place->first_cell];
         // With the dot product, the best vectors are often far from the centres.
@@ -212,7 +219,7 @@ uint64_t ListSearch::rows_before_last(const TopK& top, std::span<const Ranked> d
 Status ListSearch::run(const FlatQuery& query, const FindPlace& find, float recall,
                        uint64_t results) {
     if (cells_.empty()) return {};
-    const uint64_t rows_min = rows_compared(rows_, results, recall);
+    const uint64_t rows_min = takes_all_ ? rows_ : rows_compared(rows_, results, recall);
     if (rows_min < rows_) results = std::max(results, kResultsMin);
     // The more results there are, the smaller is the share of those near the last one.
     const double ease = std::sqrt(static_cast<double>(kResultsMin) /

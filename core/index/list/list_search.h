@@ -17,7 +17,8 @@ uint64_t rows_compared(uint64_t rows, uint64_t results, float recall);
 class ListSearch {
   public:
     // Looks up the entry of each row first. `lists` must outlive this object.
-    ListSearch(const ListSet& lists, std::span<const uint32_t> rows);
+    // With `takes_all`, it treats each group as one cell, and compares all rows.
+    ListSearch(const ListSet& lists, std::span<const uint32_t> rows, bool takes_all = false);
     // Instead tests the rows of the cells that it passes, which is faster for many `rows`. They
     // must outlive this object too. `count` is their number.
     ListSearch(const ListSet& lists, const field::RowBitset& rows, uint64_t count);
@@ -55,6 +56,7 @@ class ListSearch {
     uint64_t rows_before_last(const TopK& top, std::span<const Ranked> done) const;
 
     const ListSet& lists_;
+    const bool takes_all_ = false;
     field::RowBitset selected_;                  // entries; empty if there is `passing_`
     const field::RowBitset* passing_ = nullptr;  // rows
     std::vector<uint32_t> unlisted_;

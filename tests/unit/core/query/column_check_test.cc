@@ -81,6 +81,24 @@ TEST(ColumnCheck, finds_and_counts_the_rows_that_payloads_give) {
     }
 }
 
+// A small cache has fewer slices, and loses them.
+TEST(ColumnCheck, ranges_from_cached_slices_have_the_rows_that_payloads_give) {
+    for (uint32_t seed = 0; seed < 6; ++seed) {
+        SCOPED_TRACE(base::cat("seed ", seed));
+        std::mt19937 random(seed);
+        PlainShard shard;
+        fill_columns(shard, random, seed % 3 * 200, seed >= 3);
+        index::field::BitsetCache cache(seed % 2 == 0 ? 1 << 20 : 8000);
+        shard.cache = &cache;
+        for (int i = 0; i < 12; ++i) {
+            const auto low = random() % 120;
+            expect_rows_of_payloads(
+                shard, base::cat(R"({"key":"n","range":{"gte":)", i % 4 == 0 ? 0 : low, R"(,"lt":)",
+                                 low + 20 + random() % 200, "}}"));
+        }
+    }
+}
+
 TEST(ColumnCheck, lists_the_rows_of_a_condition_only_at_its_second_use) {
     std::mt19937 random(1);  // NOLINT(cert-msc32-c,cert-msc51-cpp): the test must repeat
     PlainShard shard;

@@ -4,6 +4,7 @@
 
 #include "core/index/list/list_builder.h"
 #include "core/index/list/list_search.h"
+#include "core/index/list/lowest.h"
 #include "tests/unit/core/index/graph/graph_fixture.h"
 
 namespace grape::index::list {
@@ -77,7 +78,7 @@ class Listed {
         }
         return rows;
     }
-    // The share of the exact results that searches find. Both ways to select rows must agree on
+    // The share of the exact results that searches find. All ways to select rows must agree on
     // those that are not listed.
     double recall(const field::RowBitset& rows, float wanted = 0.99F, size_t results = 10) {
         const std::vector<uint32_t> listed = rows.list(rows.count());
@@ -97,9 +98,9 @@ class Listed {
             const FlatQuery scan{query.data(), &exact, &test};
             EXPECT_TRUE(flat_search(std::span(&segment, 1), flat, std::span(&scan, 1)).ok());
             const std::vector<Candidate> truth = exact.take();
-            for (const bool looks_up : {false, true}) {
-                ListSearch search =
-                    looks_up ? ListSearch(lists, listed) : ListSearch(lists, rows, listed.size());
+            for (const int way : {0, 1, 2}) {
+                ListSearch search = way != 0 ? ListSearch(lists, listed, way == 2)
+                                             : ListSearch(lists, rows, listed.size());
                 EXPECT_TRUE(std::ranges::equal(search.unlisted(), unlisted));
                 TopK top(results, order_);
                 EXPECT_TRUE(search.run({query.data(), &top, &test}, find_, wanted, results).ok());
@@ -160,6 +161,24 @@ TEST(Lists, use_the_newest_entry_of_each_current_vector) {
     world.segment.mark_deleted(1, base::next_writer());
     EXPECT_EQ(world.lists.verify(std::span(&world.segment, 1), world.count).code(),
               base::Code::corrupt);
+}
+
+TEST(Lists, select_the_lowest_values_like_a_sort) {
+    std::mt19937_64 random(4);
+    for (int round = 0; round < 2000; ++round) {
+        // Few different values, a wide range, and the ends of the range.
+        const uint64_t range = std::array<uint64_t, 3>{5, 1000, uint64_t{1} << 32}[round % 3];
+        std::vector<uint64_t> keys(random() % 300);
+        for (uint64_t& key : keys) key = random() % range << 32 | random() % 50;
+        if (round % 7 == 0) keys.insert(keys.end(), {0, UINT64_MAX});
+        const size_t count = random() % (keys.size() + 1);
+        std::vector<uint64_t> wanted = keys;
+        std::ranges::sort(wanted);
+        move_lowest_to_front(std::span(keys), count, std::identity());
+        std::ranges::sort(std::span(keys).first(count));
+        std::ranges::sort(std::span(keys).subspan(count));
+        ASSERT_EQ(keys, wanted) << round;
+    }
 }
 
 TEST(Lists, do_not_depend_on_the_threads_of_their_build) {
