@@ -51,3 +51,22 @@ def test_filtered_searches_keep_their_recall_while_points_change():
         points = db.collection("c")
         check()
         assert db.verify()["problems"] == []
+
+
+def test_small_filters_find_their_rows_in_whatever_order_the_index_has_them():
+    dice = np.random.default_rng(int(os.environ["GRAPE_SEED"]))
+    count = 12_000
+    vectors, ranks = dice.standard_normal((count, 16), np.float32), dice.permutation(count)
+    with grapedb.open("db", background=False) as db:
+        points = db.create_collection("c", dim=16, distance="euclid")
+        points.upsert(np.arange(count), vectors, [{"rank": int(rank)} for rank in ranks])
+        points.create_index("rank", "integer")
+        points.delete(np.flatnonzero(ranks >= 11_000).tolist())  # so that the graph lacks some rows
+        db.optimize()
+        for size, limit in ((20, 3), (150, 1), (300, 3), (300, 10), (500, 3)):
+            ids = np.flatnonzero(ranks < size)
+            for condition in (Field("rank") < size, Field("rank").isin(list(range(size)))):
+                assert points.explain(filter=condition)["search"] == ("rows" if size < 100 else "codes")
+                for query in dice.standard_normal((5, 16), np.float32):
+                    wanted = ids[np.argsort(((vectors[ids] - query) ** 2).sum(axis=1))[:limit]]
+                    assert {hit.id for hit in points.search(query, limit, filter=condition)} == set(wanted)

@@ -261,10 +261,12 @@ Status GraphWorker::update(uint32_t collection, const index::upkeep::Pace& pace,
         IndexHost host(services_, commit_queue_, counts_,
                        {collection, vector_id, pace, flush, on_saved});
         Status built = index::upkeep::update(host, percent);
-        // After Code::nomem, continue: the next vector may need less memory.
-        if (!built.ok() && built.code() != base::Code::nomem) return built;
-        if (refused.ok()) refused = std::move(built);
+        if (built.code() == base::Code::cancelled) return built;
+        // The next vector may still get its indexes. Any other error counts more than Code::nomem.
+        if (!built.ok() && (refused.ok() || refused.code() == base::Code::nomem))
+            refused = std::move(built);
     }
+    if (!refused.ok() && refused.code() != base::Code::nomem) return refused;
     if (percent == 0 && has_leftovers(services_, collection))
         GRAPE_TRY(clean(collection, Cleaning::drafts));
     return refused;

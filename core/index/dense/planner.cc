@@ -94,7 +94,7 @@ Method Planner::way() const {
         const field::RowBitset& rows = wish_.filter->possible();
         lists_.emplace(*indexes_.lists, rows, wish_.filter->count_max());
     } else {
-        lists_.emplace(*indexes_.lists, possible_rows(), takes_all_listed());
+        lists_.emplace(*indexes_.lists, possible_rows(true), takes_all_listed());
     }
     return way();
 }
@@ -115,10 +115,11 @@ bool Planner::uses_graph() const {
            kept() * 4 <= graph->count() - graph->zero_nodes();
 }
 
-const std::vector<uint32_t>& Planner::possible_rows() const {
+const std::vector<uint32_t>& Planner::possible_rows(bool in_any_order) const {
     const PlannedFilter& filter = *wish_.filter;
     const field::RowBitset& possible = filter.possible();
-    if (filter.few_rows() && filter.few_rows()->size() == filter.count_max())
+    if (filter.few_rows() && filter.few_rows()->size() == filter.count_max() &&
+        (in_any_order || std::ranges::is_sorted(*filter.few_rows())))
         return *filter.few_rows();
     if (!rows_ || rows_->size() != filter.count_max())
         rows_ = possible.list(static_cast<size_t>(filter.count_max()));
@@ -177,7 +178,7 @@ std::pair<double, double> Planner::costs_of_selecting() const {
 // If a search would compare most rows anyway, ranking their many cells costs more than it saves.
 bool Planner::takes_all_listed() const {
     constexpr double kTimes = 2.2;
-    return !costs_.is_cold && !indexes_.lists->is_by_tenant() &&
+    return !costs_.is_cold && !indexes_.lists->is_by_tenant() && !tests_entries() &&
            static_cast<double>(matching()) <=
                kTimes * static_cast<double>(
                             list::rows_compared(matching(), wanted(), wish_.list_recall));

@@ -78,9 +78,7 @@ class Planner {
     double cost_of_lists() const;
     // Of finding the entries of the rows: by looking up each row, and by testing entries.
     std::pair<double, double> costs_of_selecting() const;
-    bool tests_entries() const {
-        return !takes_all_listed() && costs_of_selecting().second < costs_of_selecting().first;
-    }
+    bool tests_entries() const { return costs_of_selecting().second < costs_of_selecting().first; }
     bool takes_all_listed() const;
     double cost_of_unindexed() const;
     // Among the ways that were not tried, a scan, and not `except`.
@@ -92,8 +90,8 @@ class Planner {
         return wish_.filter == nullptr ? indexes_.current
                                        : std::min(indexes_.current, wish_.filter->count_max());
     }
-    // Valid until the next call.
-    const std::vector<uint32_t>& possible_rows() const;
+    // Ascending, unless `in_any_order`. Valid until the next call.
+    const std::vector<uint32_t>& possible_rows(bool in_any_order = false) const;
     uint32_t default_ef() const;
     uint32_t ef() const;
     double expected_visits() const;

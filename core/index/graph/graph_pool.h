@@ -1,5 +1,5 @@
-// CandidatePool, Frontier and VisitedSet: the state of one graph search. The pool holds the nearest
-// nodes found so far in a sorted array. The set holds all nodes whose distance was computed.
+// CandidatePool and Frontier: the state of one graph search. The pool holds the nearest
+// nodes found so far in a sorted array.
 //
 // A pool entry is one number, distance << 34 | node << 2 | flags, so that entries sort by distance
 // and then by node. Deleted nodes and nodes that fail the filter are flagged as excluded: the
@@ -12,10 +12,10 @@
 #include <algorithm>
 #include <bit>
 #include <cstdint>
-#include <cstring>
 #include <span>
 #include <vector>
 
+#include "core/index/graph/visited_set.h"
 #include "core/vector/codes/code_distance.h"
 
 namespace grape::index::graph {
@@ -161,44 +161,6 @@ class Frontier {
     const vector::codes::SearchKernels* kernels_ = &vector::codes::search_kernels();
     std::vector<double> entries_;
     size_t first_ = 0, end_ = 0;
-};
-
-class VisitedSet {
-  public:
-    // Marks all nodes of a graph of `count` nodes as unvisited.
-    void reset(uint32_t count) {
-        const size_t words = size_t{count} / 64 + 1;
-        if (words != words_.size()) {
-            words_.assign(words, 0);
-        } else if (touched_.size() < words / 8) {
-            for (const uint32_t node : touched_) words_[node / 64] = 0;
-        } else {
-            std::memset(words_.data(), 0, words * sizeof(uint64_t));
-        }
-        touched_.clear();
-    }
-    // Marks the node as visited. Returns false if it already was.
-    bool visit(uint32_t node) {
-        uint64_t& word = words_[node / 64];
-        const uint64_t mask = uint64_t{1} << (node % 64);
-        if ((word & mask) != 0) return false;
-        touched_.push_back(node);  // first, because it may run out of memory
-        word |= mask;
-        return true;
-    }
-    const std::vector<uint32_t>& nodes() const { return touched_; }
-    // A copy in a register, for loops that also write to memory.
-    struct View {
-        const uint64_t* words;
-        bool contains(uint32_t node) const { return (words[node / 64] >> node % 64 & 1) != 0; }
-    };
-    View view() const { return {words_.data()}; }
-    bool contains(uint32_t node) const { return view().contains(node); }
-    size_t heap_bytes() const { return words_.capacity() * 8 + touched_.capacity() * 4; }
-
-  private:
-    std::vector<uint64_t> words_;
-    std::vector<uint32_t> touched_;
 };
 
 }  // namespace grape::index::graph

@@ -242,6 +242,7 @@ Result<CodesView> GraphSegment::codes(uint32_t first, uint32_t size) const {
 // so a row that is n greater than the previous one is usually n positions further. The search
 // starts there; if rows are missing in between, the position is smaller, never greater.
 Result<std::vector<uint32_t>> GraphSegment::find_all(std::span<const uint32_t> rows) const {
+    GRAPE_DCHECK(std::ranges::is_sorted(rows));
     std::vector<uint32_t> nodes;
     nodes.reserve(rows.size());
     const uint64_t bytes = uint64_t{count()} * sizeof(uint32_t);

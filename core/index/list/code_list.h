@@ -1,6 +1,6 @@
 // Lists of small codes, which describe vectors relative to a centre by 1 or 2 bits for each
 // dimension (Gao and Long, "RaBitQ", 2024). Errors are proportional to the distances from the
-// centre, so the codes suit data of any scale. docs/formats/partition_section.md has the layout.
+// centre, so the codes suit data of any scale. docs/formats/list_section.md has the layout.
 //
 // Invariant: the same vectors give the same bytes on every CPU.
 // Space and CodeList are immutable. An EntryEncoder belongs to one thread.

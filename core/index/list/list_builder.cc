@@ -138,8 +138,6 @@ Status ListBuilder::encode(std::span<const Place> places, const Centres& centres
     constexpr size_t kReadBytes = 512u << 10;
     const size_t row_bytes = space_.row_bytes();
     const size_t entry_bytes = ListLayout{space_.dim(), space_.bits()}.entry_bytes();
-    out.entries.reserve(places.size() * entry_bytes);
-    out.order.reserve(places.size());
     std::deque<Assigner> assigners;
     std::vector<uint8_t> vectors;
     std::vector<uint32_t> rows;
@@ -175,9 +173,13 @@ Status ListBuilder::encode(std::span<const Place> places, const Centres& centres
 }
 
 Status ListBuilder::write(ListWriter& out, const Centres& centres, std::span<const Place> places,
-                          KeptEntries kept) {
+                          KeptEntries kept, uint64_t entries_expected) {
     const size_t entry_bytes = ListLayout{space_.dim(), space_.bits()}.entry_bytes();
     Encoded added;
+    auto room = static_cast<size_t>(std::max<uint64_t>(places.size(), entries_expected));
+    if (room != places.size()) room += room / 8 + places.size() / 2;
+    added.entries.reserve(room * entry_bytes);
+    added.order.reserve(room);
     GRAPE_TRY(encode(places, centres, added));
     EntryCopier copier(kept);
     std::vector<const uint8_t*> entries;

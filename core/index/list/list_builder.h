@@ -35,8 +35,9 @@ class ListBuilder {
     // Each row has about `width` vectors. Returns Code::nomem if the memory is too small.
     base::Result<Centres> cluster(const field::RowBitset& rows, uint64_t width);
     // Writes the groups of `centres`. Vectors are read fastest in the order of their files.
+    // Multi-vectors need an estimate of their entries.
     base::Status write(ListWriter& out, const Centres& centres, std::span<const Place> places,
-                       KeptEntries kept = {});
+                       KeptEntries kept = {}, uint64_t entries_expected = 0);
 
     // Writes the packed entries of one tenant, or of all rows if there are no tenants. It gets
     // groups of its own unless it has fewer rows than `rows_min`; such tenants wait for others.

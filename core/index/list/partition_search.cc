@@ -51,7 +51,9 @@ Status PartitionWalk::scan_nearest(size_t count, std::vector<Near>& left,
         move_lowest_to_front(std::span(left), count,
                              [&](const Near& near) { return key_of(near.first, near.second); });
     }
-    const std::span<const Near> nearest = std::span(left).first(count);
+    const std::span<Near> nearest = std::span(left).first(count);
+    std::ranges::sort(nearest, {},
+                      [&](const Near& near) { return key_of(near.first, near.second); });
     for (const Near& each : index_.is_cold() ? nearest : nearest.first(0))
         index_.announce(each.second);
     for (const Near& each : nearest) {
@@ -135,7 +137,8 @@ Status search_partitions(const ListFile& index, const FlatQuery& query, const Fi
         round = std::min(std::max(2 * round, kFirstRound), kRoundMax);
         if (step == ReachCurve::recalls.size()) continue;
         // If most results come from elsewhere, misses matter less.
-        const bool matters = walk.candidates().hits().size() * 4 > results || query.test != nullptr;
+        const bool matters = walk.candidates().hits().size() * 4 > results ||
+                             query.test != nullptr || done.size() < kFirstRound;
         const size_t now = matters ? step : step - std::min<size_t>(step, 2);
         const double ranks_left =
             has_rank_limit ? more_ranks * curve.ranks[now] - static_cast<double>(done.size())

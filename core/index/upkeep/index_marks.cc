@@ -45,7 +45,10 @@ base::Status enter_index(const Host& host, NewFile& file, bool covers, const Add
         if (parts.graph && parts.graph->id == 0) parts.graph->id = id;
         parts.partitions.name_new(id);
         parts.lists.name_new(id);
-        return base::Status();
+        // A deletion drops an index that it cannot read.
+        return now.uses({.blob = {}, .segment_id = id})
+                   ? base::Status()
+                   : base::Status::make_io("a new index cannot be read");
     };
     return file.enter(place).status();
 }

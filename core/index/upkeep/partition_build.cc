@@ -35,7 +35,7 @@ class PartitionBuild {
     size_t count_staying() const;
     Status choose_rows(std::span<const ListSet::Part> replaced);
     Status try_extending(const std::shared_ptr<const ListFile>& old);
-    Status write_slice(std::span<const list::Place> places);
+    Status write_slice(std::span<const list::Place> places, uint64_t entries);
     bool keeps_curve(const ListFile& file) const;
     Result<list::ReachCurve> measure(const ListFile& file,
                                      std::span<const list::Place> added) const;
@@ -101,7 +101,7 @@ Status PartitionBuild::try_extending(const std::shared_ptr<const ListFile>& old)
     const uint64_t all = wanted_.count();
     if (all > uint64_t{2} * facts.clustered || all < facts.clustered / 4 ||
         old->crowding() > 2 * facts.crowding || facts.version > facts_.version ||
-        centres_bytes(old->space(), old->partitions()) > memory_bytes_ / 3 * 2)
+        uint64_t{old->partitions()} * old->space().dim() * sizeof(float) > memory_bytes_ / 2)
         return {};
     RowBitset has(vector_.rows_high), kept(vector_.rows_high);
     GRAPE_TRY(old->for_each_row([&has](uint32_t, uint32_t row) { has.set(row); }));
@@ -160,7 +160,7 @@ Status PartitionBuild::run() {
             for_each_current(segment, [&](uint32_t position, const VectorEntry& entry) -> Status {
                 if (!wanted_.test(entry.row) || kept_.test(entry.row)) return {};
                 if (entries >= builder_.entries_max()) {
-                    GRAPE_TRY(write_slice(places));
+                    GRAPE_TRY(write_slice(places, entries));
                     places.clear();
                     entries = 0;
                 }
@@ -169,15 +169,15 @@ Status PartitionBuild::run() {
                 return {};
             }));
     }
-    return write_slice(places);
+    return write_slice(places, entries);
 }
 
-Status PartitionBuild::write_slice(std::span<const list::Place> places) {
+Status PartitionBuild::write_slice(std::span<const list::Place> places, uint64_t entries) {
     if (const Result<Current> now = host_.current(); now.ok() && now->vectors == nullptr)
         return Status::make_cancelled("lists: the vector was deleted");
     GRAPE_ASSIGN(storage::BlobWriter* const out, out_->create());
     list::ListWriter writer = builder_.writer(*out);
-    GRAPE_TRY(builder_.write(writer, centres_, places, {base_.get(), &kept_}));
+    GRAPE_TRY(builder_.write(writer, centres_, places, {base_.get(), &kept_}, entries));
     for (const list::Place& place : places) kept_.set(place.row);
     const bool is_done = kept_ == wanted_;
     if (!vector_.settings.is_dense()) facts_.multi_vectors = kept_.count();
@@ -186,7 +186,8 @@ Status PartitionBuild::write_slice(std::span<const list::Place> places) {
     GRAPE_TRY(writer.finish(vector_.settings.id, facts_, kept_));
     GRAPE_ASSIGN(const std::shared_ptr<ListFile> file, open_lists(host_, vector_, *out_));
     // Until a slice is better than what it replaces, it only serves a restart.
-    const bool enters = is_done || (!ends_graph_ && file->rows() > replaced_rows_);
+    const bool is_better = file->rows() > replaced_rows_ || choice_.parts.partitions.is_damaged();
+    const bool enters = is_done || (!ends_graph_ && is_better);
     if (enters) {
         GRAPE_ASSIGN(const list::ReachCurve curve,
                      keeps_curve(*file) ? base_->curve() : measure(*file, places));
