@@ -167,7 +167,7 @@ class PartitionedShard : public EngineParts {
     PartitionedShard() : EngineParts(sizes_for_partitions(false)) {}
     // Writes the points, and builds whether or not that is due.
     void add(uint64_t first, uint64_t count, bool erases = false) {
-        if (count != 0) EXPECT_TRUE(run(pairs("points", first, count)).ok());
+        EXPECT_TRUE(count == 0 || run(pairs("points", first, count)).ok());
         EXPECT_TRUE(flush().ok());
         index::upkeep::Progress unused;
         IndexHost host(services(), *commit_queue, unused, {1, 0});
@@ -222,7 +222,7 @@ TEST(PartitionFiles, have_the_same_vectors_after_any_changes_and_an_opening) {
         parts.add(random() % 5200, 1 + (random() % 600 >> random() % 8));
         ASSERT_TRUE(parts.run(deletion("points", random() % 5000, 30)).ok());
         ASSERT_TRUE(parts.run(pairs("points", random() % 5200, 20)).ok());
-        if (round % 2 == 0) ASSERT_TRUE(parts.flush().ok());
+        ASSERT_TRUE(round % 2 != 0 || parts.flush().ok());
         const uint64_t indexed = parts.shard()->vectors[0].indexed();
         parts.reopen();
         EXPECT_EQ(parts.shard()->vectors[0].indexed(), indexed) << round;

@@ -165,7 +165,7 @@ TEST(Lists, use_the_newest_entry_of_each_current_vector) {
 
 TEST(Lists, select_the_lowest_values_like_a_sort) {
     std::mt19937_64 random(4);
-    for (int round = 0; round < 2000; ++round) {
+    for (size_t round = 0; round < 2000; ++round) {
         // Few different values, a wide range, and the ends of the range.
         const uint64_t range = std::array<uint64_t, 3>{5, 1000, uint64_t{1} << 32}[round % 3];
         std::vector<uint64_t> keys(random() % 300);
