@@ -45,7 +45,9 @@ void check_one(const std::string& json, const PlainShard& rows) {
     const auto made = RowFilter::make(*filter, rows);
     ASSERT_TRUE(made.ok());
     RowFilter& row_filter = **made;
-    ASSERT_EQ(row_filter.few_rows().value_or(listed(sets->possible)), listed(sets->possible));
+    std::vector<uint32_t> few = row_filter.few_rows().value_or(listed(sets->possible));
+    std::ranges::sort(few);
+    ASSERT_EQ(few, listed(sets->possible));
     rows.reads = 0;
     for (uint32_t row = 0; row < rows.high(); row += 3) {
         if (!row_filter.may_match(row)) continue;

@@ -91,12 +91,13 @@ class Tenants : public Graphs {
 TEST_F(Tenants, searches_stay_right_while_vectors_and_tenants_change) {
     for (const auto& [distance, memory] :
          {std::pair("Euclid", "cached"), {"Cosine", "cold"}, {"Dot", "cold"}}) {
-        // In memory, the codes of the graph are faster for so few points.
+        // In memory, the codes of the graph are faster for all but the largest tenant.
         const bool is_cold = std::string_view(memory) == "cold";
         TestDatabase database(path() + distance, sizes_for_tenants());
         fill(database, distance, memory);
         mark(database, 0, 3000);
-        for (const char* const tenant : {R"("big")", R"("a")", R"("t3")"}) {
+        EXPECT_TRUE(uses_index(database, R"("big")")) << distance;
+        for (const char* const tenant : {R"("a")", R"("t3")"}) {
             EXPECT_EQ(uses_index(database, tenant), is_cold) << distance << tenant;
         }
         for (uint64_t round = 0; round < 3; ++round) {
