@@ -9,7 +9,7 @@ using base::Status;
 
 namespace {
 
-// Sorting many would take longer than any search gains from their order.
+// Sorts `few` only if it is short: sorting a long list costs more than a search gains.
 void sort_few(RowSets& sets) {
     constexpr size_t kWordsPerSortedRow = 16;
     if (sets.few && sets.few->size() * kWordsPerSortedRow < sets.possible.words().size() &&

@@ -126,7 +126,7 @@ Status IndexHost::flush(bool for_lists) {
         flushes =
             flushes || (field != nullptr && (field->covered_after != 0 || field->is_damaged()));
     }
-    now = {};  // it would keep the flushed vectors in memory
+    now = {};  // the old snapshot would keep the flushed vectors in memory
     return flushes ? task_.flush() : Status();
 }
 

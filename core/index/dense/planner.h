@@ -53,7 +53,7 @@ inline void note_search(const Source& source) {
     if (!source.is_check && !is_searched.load(std::memory_order_relaxed))
         is_searched.store(true, std::memory_order_relaxed);
 }
-// These do the work of search() and way_of() for multi-vectors.
+// search() and way_of() for multi-vectors.
 base::Result<bool> search_multi(Source& source, const Query& query, TopK& top);
 Way way_of_multi(const Source& source, const Query& query);
 

@@ -101,13 +101,14 @@ void add_group(const Space& space, const float* centre, const std::vector<float>
     out.values.insert(out.values.end(), members.begin(), members.end());
 }
 
-}  // namespace
-
+// The most memory that find_centres() needs.
 uint64_t centres_bytes(const Space& space, uint32_t wanted) {
     const uint64_t centres = uint64_t{wanted} + group_count(wanted);
     return (centres * 5 / 4 + points_max(wanted)) * (space.dim() * sizeof(float) + 8) +
            centres * kSamplePerCentre * 24;
 }
+
+}  // namespace
 
 // Smaller partitions make a search scan less, but each needs a centre, tables and a read.
 Result<uint32_t> centres_for(const Space& space, uint64_t count, uint64_t bytes_max) {

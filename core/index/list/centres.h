@@ -34,8 +34,6 @@ base::Result<Centres> find_centres(const Space& space, uint32_t wanted, uint32_t
                                    uint32_t groups_max = UINT32_MAX);
 // How many centres to want for `count` vectors. Returns Code::nomem if even a few need more bytes.
 base::Result<uint32_t> centres_for(const Space& space, uint64_t count, uint64_t bytes_max);
-// The most memory that find_centres() needs.
-uint64_t centres_bytes(const Space& space, uint32_t wanted);
 // The mean of up to `sample_max` of the vectors at these positions.
 base::Result<std::vector<float>> mean_of(const Space& space, const VectorSegment& data,
                                          std::span<const uint32_t> positions, size_t sample_max);

@@ -1,6 +1,7 @@
-// ListSet: the list files of one named vector in a snapshot that have one layout. It grows by files
-// that add rows or take them over from older files. For packed entries it knows where that of each
-// row is. Partitions instead mark the positions of their vectors, and leave out those of the graph.
+// ListSet: the files of one named vector in a snapshot: its packed lists, or its partitions. A set
+// grows by files that add rows or take them over from older files. A set of packed lists has a
+// table with the entry of each row. A set of partitions instead marks the positions of its vectors
+// in the segments, except those that the graph has.
 //
 // Invariant: a row is *listed* only if its entry is for its current vector.
 // Immutable once it is part of a snapshot. Before that, not thread-safe.
@@ -19,7 +20,7 @@ class ListSet {
         std::shared_ptr<const ListFile> file;
         uint32_t id = 0;           // segment id in its record
         uint32_t first_entry = 0;  // entries are numbered through all parts
-        uint32_t listed = 0;       // rows that use its entries; for partitions, at most so many
+        uint32_t listed = 0;       // rows that use its entries; an upper limit for partitions
         std::shared_ptr<const field::RowBitset> newer =
             {};  // the rows of later partitions, or null
     };
@@ -28,8 +29,8 @@ class ListSet {
     // the parts without listed rows.
     static base::Result<ListSet> of(std::vector<Part> parts, std::span<const SegmentView> segments,
                                     uint32_t rows_high);
-    // The same for partitions. `newest` may give for each segment a version that none of its
-    // vectors exceeds, which can save reading nearly all of that.
+    // Like of(), for partitions. If `newest` gives for each segment a version that none of its
+    // vectors exceeds, complete partitions are marked without reading the rows.
     static base::Result<ListSet> mark(
         std::vector<Part> parts, std::span<SegmentView> segments, uint32_t rows_high,
         const std::function<uint64_t(const SegmentView&)>& newest = {});

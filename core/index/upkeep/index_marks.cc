@@ -3,6 +3,7 @@
 namespace grape::index::upkeep {
 namespace {
 
+// Gives `now` the indexes and marks of `marked`, and repeats the deletions that came later.
 // No file was added or removed since `marked` was copied, but segments in memory may have grown.
 void take_over(dense::IndexedVectors& now, const dense::IndexedVectors& marked, uint64_t writer) {
     now.parts() = marked.parts();
@@ -32,7 +33,8 @@ base::Status enter_index(const Host& host, NewFile& file, bool covers, const Add
     if (seen.vectors == nullptr) return {};
     dense::IndexedVectors marked = *seen.vectors;
     GRAPE_TRY(add(seen, marked));
-    if (!marked.uses({})) return {};
+    // The new index has the id 0. A set leaves out a file whose vectors have all changed.
+    if (!marked.uses({.blob = {}, .segment_id = 0})) return {};
     if (covers && seen.settings.is_dense()) {
         auto& codes = marked.parts().codes;
         codes = std::make_shared<list::UnindexedVectors>(seen.settings.shape, &host.code_memory);
@@ -45,7 +47,7 @@ base::Status enter_index(const Host& host, NewFile& file, bool covers, const Add
         if (parts.graph && parts.graph->id == 0) parts.graph->id = id;
         parts.partitions.name_new(id);
         parts.lists.name_new(id);
-        // A deletion drops an index that it cannot read.
+        // take_over() drops the new index if it cannot find a deleted vector there.
         return now.uses({.blob = {}, .segment_id = id})
                    ? base::Status()
                    : base::Status::make_io("a new index cannot be read");
