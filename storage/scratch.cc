@@ -45,7 +45,8 @@ void ScratchMemory::remove_leftovers(const base::Path& directory) {
 
 Result<std::unique_ptr<ScratchMemory>> ScratchMemory::create_without_file(size_t size_bytes) {
     std::unique_ptr<ScratchMemory> made(new ScratchMemory(size_bytes));
-    made->data_ = base::system::allocate_pages(size_bytes, false);
+    made->data_ =
+        base::system::allocate_pages(size_bytes, size_bytes >= 2 * base::system::kHugePageBytes);
     if (made->data_ == nullptr) return Status::make_nomem("cannot allocate ", size_bytes, " bytes");
     return made;
 }

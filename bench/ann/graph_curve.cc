@@ -22,6 +22,7 @@
 #include "core/index/graph/graph_builder.h"
 #include "core/index/graph/graph_search.h"
 #include "core/index/list/unindexed_search.h"
+#include "core/index/recall/format_choice.h"
 #include "core/index/vector_memory_segment.h"
 #include "core/vector/convert.h"
 #include "storage/blobs/blob_store.h"
@@ -113,7 +114,13 @@ std::shared_ptr<index::graph::GraphSegment> build(const Work& work, const Argume
     auto builder = index::graph::GraphBuilder::create(work.shape, arguments.options, entries, read);
     if (!builder.ok() || !(*builder)->run().ok()) std::exit(1);
     const uint64_t distances = (*builder)->progress().distances;
-    const index::graph::BuiltGraph graph = (*builder)->take();
+    index::graph::BuiltGraph graph = (*builder)->take();
+    index::recall::DistinctVectors distinct{
+        work.shape, {}, std::vector<uint32_t>(entries.size(), 1), read};
+    for (const index::VectorEntry& entry : entries) distinct.rows.push_back(entry.row);
+    const auto never = [] { return false; };
+    graph.neighbours = index::recall::choose_format(
+        graph, distinct, *index::recall::draw_sample(distinct, never), never);
     const double seconds = cpu_seconds() - start;
     uint64_t links = 0;
     for (uint32_t node = 0; node < entries.size(); ++node) {

@@ -65,9 +65,10 @@ Result<Packing> read_turbo(const JsonValue& options, const FieldPath& at) {
 Result<Packing> read_product(const JsonValue& options, const FieldPath& at) {
     GRAPE_TRY(check_members(options, at, {"compression", "always_ram", "memory"}));
     GRAPE_ASSIGN(const JsonValue* compression, require_member(options, "compression", at));
-    // One byte per dimension is a quarter of an f32 vector.
-    constexpr Packing kRatios[] = {Packing::none, Packing::product8, Packing::product16,
-                                   Packing::product32, Packing::product64};
+    // One byte per dimension is a quarter of an f32 vector. Bits after a rotation are about as
+    // exact as product quantisation of the same size, and need no training.
+    constexpr Packing kRatios[] = {Packing::none, Packing::bits4, Packing::bits2, Packing::bits1,
+                                   Packing::bits0_5};
     GRAPE_ASSIGN(const size_t index, read_word(*compression, FieldPath(at, "compression"),
                                                {"x4", "x8", "x16", "x32", "x64"}));
     return kRatios[index];

@@ -78,6 +78,7 @@ struct MemoryNodes {
         __builtin_prefetch(at + 64);
     }
     const uint8_t* address(uint32_t node) const { return base + stride * node; }
+    static base::Status status() { return {}; }
 };
 
 // Writes the unvisited neighbours of `node` to `fresh` and marks them as visited. Returns their

@@ -12,6 +12,7 @@
 #include "core/index/graph/projection.h"
 #include "core/index/packing/code_packer.h"
 #include "core/index/vector_segment.h"
+#include "storage/memory_block.h"
 
 namespace grape::index::graph {
 
@@ -31,13 +32,14 @@ struct BuiltGraph {
     std::vector<uint32_t> entry_points;
     std::vector<uint32_t> order;  // the nodes in the order of the file
     NeighbourFormat neighbours;
+    std::vector<NeighbourFormat> formats;  // those that `neighbours` can be changed to
     SearchDefaults defaults;
     // Null if the codes in the file are not packed.
     std::unique_ptr<const packing::CodePacker> packer;
     std::vector<uint8_t> packed;  // the packed code of each node
     // May be null if the codes of neighbours are not projected.
     std::unique_ptr<const Projection> projection;
-    GraphMemory projected;            // the projected code of each node
+    storage::MemoryBlock projected;   // the projected code of each node
     std::vector<uint32_t> originals;  // for each copy: the position of its original in `order`
 
     vector::codes::Packing packing() const {

@@ -3,7 +3,6 @@
 //   code (graph_code.h) | codes of the neighbours (neighbour_codes.h) |
 //   links: u32 x degree, unused ones are kNoNode
 // Only files have codes of neighbours.
-// GraphMemory holds the blocks of a whole graph, and AlignedBytes small buffers.
 // Not thread-safe: one owner may write. Several threads may read while no thread writes.
 #pragma once
 
@@ -67,35 +66,14 @@ class AlignedBytes {
     std::vector<Line> lines_;
 };
 
-// Zeroed memory, aligned to 64 bytes. It is either allocated here or a ScratchMemory from the
-// caller.
-class GraphMemory {
-  public:
-    GraphMemory() = default;
-    ~GraphMemory() { release(); }
-    GraphMemory(GraphMemory&& other) noexcept;
-    GraphMemory& operator=(GraphMemory&& other) noexcept;
-
-    base::Status allocate(size_t size);
-    void use(std::unique_ptr<storage::ScratchMemory> scratch);
-    void release();
-    uint8_t* data() { return data_; }
-    const uint8_t* data() const { return data_; }
-    size_t size() const { return size_; }
-
-  private:
-    uint8_t* data_ = nullptr;
-    size_t size_ = 0;
-    std::unique_ptr<storage::ScratchMemory> scratch_;  // null if data_ was allocated here
-};
-
 // The blocks of a graph that is being built.
 struct Blocks {
     BlockShape shape;
-    GraphMemory memory;
+    uint8_t* memory = nullptr;                      // aligned to 64 bytes
+    std::unique_ptr<storage::ScratchMemory> owner;  // null if the memory is borrowed
 
-    uint8_t* code(uint32_t node) { return memory.data() + shape.stride() * node; }
-    const uint8_t* code(uint32_t node) const { return memory.data() + shape.stride() * node; }
+    uint8_t* code(uint32_t node) { return memory + shape.stride() * node; }
+    const uint8_t* code(uint32_t node) const { return memory + shape.stride() * node; }
     uint8_t* links(uint32_t node) { return code(node) + shape.links_at(); }
     const uint8_t* links(uint32_t node) const { return code(node) + shape.links_at(); }
 };

@@ -15,7 +15,6 @@
 #include "core/index/graph/link_filler.h"
 #include "core/index/graph/neighbour_codes.h"
 #include "core/index/graph/scale_training.h"
-#include "core/index/graph/tuning.h"
 #include "core/index/workers.h"
 
 namespace grape::index::graph {
@@ -44,6 +43,9 @@ constexpr uint32_t kBatchMax = 2048;
 constexpr uint32_t kReadAtOnce = 256;
 constexpr uint32_t kThreadsMax = 64;
 constexpr uint32_t kEfMax = 10'000;
+// The least that searches keep by default, and the stopping rule for that. Real queries may be
+// harder than stored vectors, so this is more than most samples need.
+constexpr SearchDefaults kFastDefaults = {64, 0.3F};
 
 // The number of link slots per node during the build. It exceeds the final degree, because
 // selecting the best links again for each new one would cost more than searching longer lists.
@@ -158,12 +160,9 @@ Result<std::unique_ptr<GraphBuilder>> GraphBuilder::create(const GraphShape& sha
     Blocks& blocks = out->graph_.blocks;
     blocks.shape = {static_cast<uint32_t>(kept + entries.size()), growing_degree(options.degree),
                     shape.code_bytes(), weight_bytes(shape)};
-    if (scratch) {
-        GRAPE_ASSIGN(auto memory, scratch(blocks.shape.bytes()));
-        blocks.memory.use(std::move(memory));
-    } else {
-        GRAPE_TRY(blocks.memory.allocate(blocks.shape.bytes()));
-    }
+    if (!scratch) scratch = storage::ScratchMemory::create_without_file;
+    GRAPE_ASSIGN(blocks.owner, scratch(blocks.shape.bytes()));
+    blocks.memory = blocks.owner->data();
     out->place_new(std::move(entries));
     out->step_ = out->kept_ != 0 ? &GraphBuilder::reuse : &GraphBuilder::train;
     return out;
@@ -332,7 +331,7 @@ void GraphBuilder::link_node(uint32_t node, size_t worker) {
 void GraphBuilder::search_links(uint32_t node, std::span<const uint32_t> entries, uint32_t ef,
                                 LinkScratch& scratch) {
     const Blocks& blocks = graph_.blocks;
-    MemoryNodes nodes(blocks.memory.data(), blocks.shape);
+    MemoryNodes nodes(blocks.memory, blocks.shape);
     const BeamQuery query{blocks.code(node), blocks.shape.code_bytes,
                           vector::codes::code_distances(graph_.shape.link_measure())};
     scratch.beam.pool.reset(ef);
@@ -413,7 +412,10 @@ Status GraphBuilder::trim() {
 
 Status GraphBuilder::pack() {
     if (options_.packing != vector::codes::Packing::none) {
-        if (graph_.packer == nullptr) GRAPE_TRY(train_packer());
+        graph_.packer = std::make_unique<packing::CodePacker>(
+            options_.packing,
+            packing::CodePacker::train(graph_.shape.code_bytes(),
+                                       graph_.sample_codes(packing::CodePacker::sample_max)));
         const size_t bytes =
             packing::CodePacker::packed_bytes(options_.packing, graph_.shape.code_bytes());
         graph_.packed.resize(bytes * linked_);
@@ -423,20 +425,6 @@ Status GraphBuilder::pack() {
         }));
     }
     step_ = &GraphBuilder::connect;
-    return {};
-}
-
-Status GraphBuilder::train_packer() {
-    const size_t code_bytes = graph_.shape.code_bytes();
-    const std::vector<const uint8_t*> sample = graph_.sample_codes(packing::CodePacker::sample_max);
-    std::vector<uint8_t> parameters(
-        packing::CodePacker::parameter_bytes(options_.packing, code_bytes));
-    const uint32_t parts = packing::CodePacker::parts(options_.packing, code_bytes);
-    GRAPE_TRY(workers_->run(parts, *stop_, [&](size_t part, size_t) {
-        packing::CodePacker::train(options_.packing, code_bytes, sample,
-                                   static_cast<uint32_t>(part), parameters);
-    }));
-    graph_.packer = packing::CodePacker::make(options_.packing, code_bytes, std::move(parameters));
     return {};
 }
 
@@ -480,12 +468,16 @@ Status GraphBuilder::project() {
                                      scratch_[worker]->beam.prepared);
         }));
     }
-    step_ = &GraphBuilder::tune;
-    return {};
-}
-
-Status GraphBuilder::tune() {
-    GRAPE_TRY(tune_graph(graph_, formats_, *workers_, *stop_));
+    if (!formats_.empty()) {
+        // If it can, a large graph takes at most 1.25 times the bytes of its vectors as floats.
+        constexpr uint32_t kLargeNodesMin = 500'000;
+        GraphBuildOptions modest = options_;
+        modest.block_bytes_max = std::min(modest.block_bytes_max, uint64_t{5} * graph_.shape.dim);
+        if (linked_ >= kLargeNodesMin) graph_.formats = possible_formats(graph_.shape, modest);
+        if (graph_.formats.empty()) graph_.formats = formats_;
+        graph_.neighbours = graph_.formats.back();
+        graph_.defaults = kFastDefaults;
+    }
     scratch_.clear();
     workers_.reset();
     step_ = nullptr;
@@ -504,13 +496,10 @@ Status GraphBuilder::write_draft(storage::BlobWriter& out) {
     draft.entry_points = {0};
     draft.order.resize(linked_);
     std::iota(draft.order.begin(), draft.order.end(), 0u);
-    const auto swap = [&] {
-        std::swap(draft.blocks.memory, graph_.blocks.memory);
-        std::swap(draft.entries, graph_.entries);
-    };
-    swap();
+    draft.blocks.memory = graph_.blocks.memory;
+    draft.entries.swap(graph_.entries);
     Status written = base::catch_nomem([&] { return write_graph_section(out, draft).status(); });
-    swap();
+    draft.entries.swap(graph_.entries);
     return written;
 }
 

@@ -1,6 +1,6 @@
 // GraphBuilder: builds a graph over stored vectors, either from scratch or by adding new vectors to
 // an existing graph. It quantises all vectors to codes, links the nodes in batches, makes
-// every node reachable from the entry points, and chooses the layout (tuning.h).
+// every node reachable from the entry points, and prepares the codes of neighbours.
 //
 // Invariants: the same input, options and seed give the same graph on every CPU and with any number
 // of threads. For this reason, the nodes of a batch search the graph as it was before the batch.
@@ -111,11 +111,9 @@ class GraphBuilder {
     void add_links(std::span<const uint64_t> back_links, size_t worker);
     base::Status trim();
     base::Status pack();
-    base::Status train_packer();
     base::Status connect();
     base::Status fill();
     base::Status project();
-    base::Status tune();
     uint32_t batch_end() const;
 
     const GraphBuildOptions options_;

@@ -233,17 +233,6 @@ CodeScale::QueryFacts CodeScale::encode_query(const void* query, uint8_t* code,
     return finish_query(scratch, code);
 }
 
-void CodeScale::to_query(const uint8_t* stored_code, uint8_t* code) const {
-    std::memcpy(code, stored_code, shape_.code_bytes());
-    if (shape_.distance != Distance::dot || shape_.has_floats) return;
-    std::vector<float> rotated(shape_.code_dims());
-    for (uint32_t d = 0; d < shape_.dim; ++d) {
-        rotated[d] =
-            to_float((code[d] - double{kMiddle}) * parameters_.step + parameters_.centres[d]);
-    }
-    finish_query(rotated, code);
-}
-
 // `rotated` has room for the extra dimensions.
 CodeScale::QueryFacts CodeScale::finish_query(std::vector<float>& rotated, uint8_t* code) const {
     const std::span<float> values(rotated.data(), shape_.dim);

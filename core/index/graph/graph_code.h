@@ -92,8 +92,6 @@ class CodeScale {
     double link_weight(const uint8_t* code) const;
     // `query` must come from vector::encode_query().
     QueryFacts encode_query(const void* query, uint8_t* code, std::vector<float>& scratch) const;
-    // Turns the code of a stored vector into its code as a query. They differ only for dot.
-    void to_query(const uint8_t* stored_code, uint8_t* code) const;
     // Returns a code distance that vectors with this exact key, or a nearer one, rarely exceed:
     // about one in a thousand does.
     double reach(float key, const QueryFacts& facts) const;

@@ -29,6 +29,7 @@ struct SearchDefaults {
 // The recall of searches for ten results in a graph, measured against exact scores
 // (core/index/recall). It is stored in the record of the graph, because it is measured on the file.
 struct RecallCurve {
+    static constexpr uint32_t results = 10;
     static constexpr float default_target = 0.99F;
     struct Step {
         uint32_t ef = 0;

@@ -7,7 +7,6 @@
 #include "core/index/graph/beam_search.h"
 #include "core/index/graph/graph_nodes.h"
 #include "core/index/graph/neighbour_search.h"
-#include "core/index/graph/query_sample.h"
 #include "core/index/packing/missed_share.h"
 #include "core/vector/codes/code_encode.h"
 
@@ -122,7 +121,7 @@ StoppingRule stopping_rule(const GraphSegment& segment, const GraphQuery& query,
         return {.ef = kept, .rank = kept, .is_fixed = true};
     const SearchDefaults& defaults = segment.defaults();
     const float times = std::max(0.5F, static_cast<float>(kept) / static_cast<float>(defaults.ef));
-    return {kept, std::max(query.k, SampleQuery::results), defaults.slack * times,
+    return {kept, std::max(query.k, RecallCurve::results), defaults.slack * times,
             query.test != nullptr && query.ef == 0};
 }
 
@@ -155,17 +154,6 @@ Status search_nodes(const GraphSegment& segment, const GraphQuery& query, const 
     reply->complete = reply->visits <= query.visits_max;
     return {};
 }
-
-// A graph in memory whose checksums are all verified. Reading it cannot fail.
-class PinnedNodes : public MemoryNodes {
-  public:
-    explicit PinnedNodes(const GraphSegment& segment)
-        : MemoryNodes(segment.memory(), segment.block_shape()) {}
-    const Status& status() const { return status_; }
-
-  private:
-    Status status_;
-};
 
 // Compares the query with the codes of the rows in query.rows.
 template <typename Nodes>
@@ -208,13 +196,13 @@ const packing::CodePacker* packer_of(const GraphSegment& segment, const packing:
 
 Status find_candidates(const GraphSegment& segment, const GraphQuery& query, const BeamQuery& beam,
                        BeamScratch& scratch, GraphReply* reply) {
-    const bool ignores = packer_of(segment, query.codes) != segment.packer();
+    const bool ignores = segment.is_packed() && packer_of(segment, query.codes) == nullptr;
     if (segment.memory() == nullptr || ignores) {
         ColdNodes nodes(segment, ignores);
         return find_in(segment, query, beam, nodes, scratch, reply);
     }
     if (segment.all_checked()) {
-        PinnedNodes nodes(segment);
+        MemoryNodes nodes(segment.memory(), segment.block_shape());
         return find_in(segment, query, beam, nodes, scratch, reply);
     }
     CachedNodes nodes(segment);
@@ -328,7 +316,7 @@ GraphReply::Sight sight_of(const GraphSegment& segment, const CandidatePool& poo
     double tenth = 0;
     pool.each_answer([&](uint32_t distance, uint32_t) {
         tenth = distance;
-        return ++rank < SampleQuery::results;
+        return ++rank < RecallCurve::results;
     });
     if (pool.bound() >= tenth + segment.scale().blur(tenth) / 2) return clear;
     // Rounding adds 1/6 for each dimension; see CodeScale::reach().
@@ -405,16 +393,16 @@ Status search_with(const GraphSegment& segment, const GraphQuery& query, SearchS
 
 uint64_t candidates_kept(const GraphSegment& segment, uint64_t k, uint32_t ef,
                          const packing::CodeUse& use, uint32_t default_ef) {
+    const packing::CodePacker* const packer = packer_of(segment, use);
     const double oversampling = use.oversampling != 0 ? use.oversampling
-                                : packer_of(segment, use) == nullptr
-                                    ? 1
-                                    : packing::CodePacker::oversampling(segment.packing());
+                                : packer == nullptr   ? 1
+                                                      : packer->oversampling();
     const double wanted = std::ceil(static_cast<double>(k) * oversampling);
     const auto most = static_cast<double>(segment.count());
     // The default was tuned for ten results. More results need a margin, too.
     const uint64_t tuned = default_ef != 0 ? default_ef : segment.defaults().ef;
     const uint64_t chosen = ef != 0                     ? ef
-                            : k <= SampleQuery::results ? tuned
+                            : k <= RecallCurve::results ? tuned
                                                         : std::max(tuned, k + tuned / 2);
     return std::max({chosen, k, static_cast<uint64_t>(std::min(wanted, most))});
 }

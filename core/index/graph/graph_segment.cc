@@ -134,12 +134,11 @@ std::string_view GraphSegment::codes_name() const {
 }
 
 Status GraphSegment::read_packer(uint64_t offset, const GraphHeader& header) {
-    const vector::codes::Packing packing = header.code_packing();
-    if (packing == vector::codes::Packing::none) return {};
-    const size_t size = packing::CodePacker::parameter_bytes(packing, shape_.code_bytes());
-    GRAPE_ASSIGN(const storage::BlobView view, read(offset, size));
-    packer_ = packing::CodePacker::make(packing, shape_.code_bytes(),
-                                        {view.bytes().begin(), view.bytes().end()});
+    packing_ = header.code_packing();
+    if (!vector::codes::has_bits(packing_)) return {};
+    GRAPE_ASSIGN(const storage::BlobView view, read(offset, shape_.code_bytes()));
+    packer_ = std::make_unique<packing::CodePacker>(
+        packing_, std::vector<uint8_t>(view.bytes().begin(), view.bytes().end()));
     return {};
 }
 
@@ -227,7 +226,7 @@ Result<storage::BlobView> GraphSegment::blocks(uint32_t first, uint32_t size) co
 
 Result<CodesView> GraphSegment::codes(uint32_t first, uint32_t size) const {
     CodesView out;
-    if (packer_ == nullptr) {
+    if (!is_packed()) {
         out.stride = block_shape_.stride();
         GRAPE_ASSIGN(out.view, blocks(first, size));
     } else {

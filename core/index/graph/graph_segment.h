@@ -69,15 +69,14 @@ class GraphSegment {
     const GraphShape& shape() const { return shape_; }
     const BlockShape& block_shape() const { return block_shape_; }
     const CodeScale& scale() const { return scale_; }
-    // What packed the codes in the blocks; null if they are not packed.
+    // What packed the codes in the blocks; null if they are not packed, or not to bits.
     const packing::CodePacker* packer() const { return packer_.get(); }
     NeighbourFormat neighbours() const { return neighbours_; }
     const SearchDefaults& defaults() const { return defaults_; }
     // Null if the codes of neighbours are not projected.
     const Projection* projection() const { return projection_.get(); }
-    vector::codes::Packing packing() const {
-        return packer_ == nullptr ? vector::codes::Packing::none : packer_->packing();
-    }
+    vector::codes::Packing packing() const { return packing_; }
+    bool is_packed() const { return packing_ != vector::codes::Packing::none; }
     const std::vector<uint32_t>& entry_points() const { return entry_points_; }
     base::Bytes roots() const { return roots_.bytes(); }
     const storage::Blob& blob() const { return *blob_; }
@@ -151,6 +150,7 @@ class GraphSegment {
     std::vector<bool> is_original_;    // by linked node; empty without copies
     RecallCurve recall_;
     AlignedBytes roots_;
+    vector::codes::Packing packing_ = {};
     std::unique_ptr<const packing::CodePacker> packer_;
     std::unique_ptr<const Projection> projection_;
     NeighbourFormat neighbours_;

@@ -10,6 +10,7 @@
 #include "core/vector/codes/packing.h"
 #include "core/vector/codes/rotation.h"
 #include "core/vector/distance.h"
+#include "storage/memory_block.h"
 
 namespace grape::index::graph {
 
@@ -70,7 +71,7 @@ class Training {
 // Transposes the sample, so that the distance between two rows gives the product of two dimensions.
 Status Training::compute_covariance(std::span<const uint8_t* const> sample) {
     const size_t row_bytes = vector::codes::line_up(sample.size());
-    GraphMemory memory;
+    storage::MemoryBlock memory;
     GRAPE_TRY(memory.allocate(row_bytes * (dim_ + 1)));
     std::vector<const uint8_t*> rows(dim_ + 1);
     for (size_t d = 0; d <= dim_; ++d) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/index/max_sim.h"
+#include "core/index/recall_meter.h"
 #include "core/vector/convert.h"
 
 namespace grape::index::list {
@@ -43,7 +44,8 @@ Result<std::optional<float>> recall_with(const ListFile& index, const FindPlace&
                                          std::span<const TokenProbe> probes, uint32_t effort,
                                          const std::function<bool()>& stop) {
     const RowsAscending order;
-    size_t wanted = 0, found = 0, scans = 0;
+    RecallMeter meter;
+    size_t scans = 0;
     for (const TokenProbe& probe : probes) {
         const auto find_other = [&](const Estimate& entry) -> Result<Place> {
             if (stop()) return Status::make_cancelled("partitions: stopped");
@@ -53,21 +55,18 @@ Result<std::optional<float>> recall_with(const ListFile& index, const FindPlace&
         GRAPE_ASSIGN(const bool is_complete,
                      search_tokens(index, {probe.tokens, &top, kTokenResults}, find_other, effort));
         scans += is_complete ? 0 : 1;
-        wanted += probe.exact.size();
-        if (!is_complete) found += probe.exact.size();
-        for (const Candidate& each : is_complete ? top.take() : std::vector<Candidate>()) {
-            found += each.key <= probe.exact.bound() ? 1 : 0;
-        }
+        meter.add((is_complete ? top : probe.exact).unordered(), probe.exact.size(),
+                  probe.exact.bound());
     }
-    if (2 * scans >= probes.size() || wanted == 0) return std::optional<float>();
-    return std::optional(static_cast<float>(found) / static_cast<float>(wanted));
+    if (2 * scans >= probes.size() || probes.front().exact.size() == 0)
+        return std::optional<float>();
+    return std::optional(static_cast<float>(meter.recall()));
 }
 
 }  // namespace
 
 Result<ReachCurve> measure_efforts(const ListFile& index, const FindPlace& find,
                                    std::span<const uint32_t> rows,
-
                                    const std::function<bool()>& stop) {
     const RowsAscending order;
     std::vector<TokenProbe> probes;

@@ -14,7 +14,6 @@ namespace grape::index::list {
 // `rows` give the queries. `find` must know all rows with entries.
 base::Result<ReachCurve> measure_efforts(const ListFile& index, const FindPlace& find,
                                          std::span<const uint32_t> rows,
-
                                          const std::function<bool()>& stop);
 
 }  // namespace grape::index::list

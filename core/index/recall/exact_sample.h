@@ -22,7 +22,7 @@ struct DistinctVectors {
 };
 
 struct ExactQuery {
-    static constexpr uint32_t results = 10;
+    static constexpr uint32_t results = graph::RecallCurve::results;
     struct Neighbour {
         float key = 0;       // see key_of_score()
         uint32_t index = 0;  // in DistinctVectors

@@ -5,6 +5,7 @@
 
 #include "core/index/flat_search.h"
 #include "core/index/graph/graph_search.h"
+#include "core/index/recall_meter.h"
 
 namespace grape::index::recall {
 namespace {
@@ -36,8 +37,8 @@ class Meter {
 
   private:
     struct Totals {
-        double wanted = 0, found = 0, cost = 0;
-        float recall() const { return wanted == 0 ? 1 : static_cast<float>(found / wanted); }
+        RecallMeter meter;
+        double cost = 0;
     };
     base::Result<Totals> search_all(std::span<const ExactQuery> queries, uint32_t ef);
     base::Status search(const ExactQuery& exact, uint32_t ef, Totals& totals);
@@ -92,8 +93,7 @@ base::Status Meter::search(const ExactQuery& exact, uint32_t ef, Totals& totals)
         return {};
     };
     GRAPE_ASSIGN(const graph::GraphReply reply, graph_search(graph_, query, scratch_));
-    for (const Candidate& each : top.take()) totals.found += each.key <= exact.last_key ? 1 : 0;
-    totals.wanted += exact.wanted;
+    totals.meter.add(top.unordered(), exact.wanted, exact.last_key);
     totals.cost += cost_of(reply);
     return {};
 }
@@ -123,7 +123,8 @@ base::Result<Meter::Measured> Meter::measure(bool needs_full_codes, float target
         const double cost = typical.cost / static_cast<double>(sample_.typical.size());
         if (ef > kCheapEfMax && cost > scan) break;
         GRAPE_ASSIGN(const Totals remote, search_all(sample_.remote, ef));
-        const RecallCurve::Step step{ef, typical.recall(), remote.recall()};
+        const RecallCurve::Step step{ef, static_cast<float>(typical.meter.recall()),
+                                     static_cast<float>(remote.meter.recall())};
         out.curve.steps.push_back(step);
         costs.push_back(cost);
         if (ef < ef_min || !step.reaches(std::max(target, RecallCurve::default_target))) continue;

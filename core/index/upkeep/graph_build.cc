@@ -4,6 +4,7 @@
 #include "core/base/nomem.h"
 #include "core/index/graph/graph_builder.h"
 #include "core/index/graph/scale_training.h"
+#include "core/index/recall/format_choice.h"
 #include "core/index/recall/recall_measure.h"
 #include "core/index/recall/scale_choice.h"
 #include "core/index/upkeep/builds.h"
@@ -311,8 +312,9 @@ Status GraphBuild::build(Progress& counts) {
 
 Status GraphBuild::write() {
     graph::BuiltGraph graph = builder_->take();
-    vectors_->add_unlinked(graph);
     builder_.reset();
+    graph.neighbours = recall::choose_format(graph, vectors_->distinct(), sample_, stop_);
+    vectors_->add_unlinked(graph);
     GRAPE_ASSIGN(storage::BlobWriter* const out, file_->create());
     GRAPE_ASSIGN(const SectionLocation location, graph::write_graph_section(*out, graph));
     GRAPE_ASSIGN(const storage::BlobIdentity file, file_->finish());

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "core/index/recall_meter.h"
 #include "core/query/row_filter.h"
 
 namespace grape::query::watch {
@@ -26,14 +27,12 @@ uint64_t first_apart_us(const SearchSpace& space) {
     return std::max(kApartUsMin, bytes / kBytesPerUs * kSearchesPerCheck);
 }
 
-// Hits that tie with the last true one count.
 float recall_of(std::span<const Hit> found, std::span<const Hit> exact, vector::Distance distance) {
-    const auto key = [distance](const Hit& hit) {
-        return index::key_of_score(hit.score, distance);
-    };
-    const auto right =
-        std::ranges::count_if(found, [&](const Hit& hit) { return key(hit) <= key(exact.back()); });
-    return std::min(1.0F, static_cast<float>(right) / static_cast<float>(exact.size()));
+    std::vector<index::Candidate> results;
+    for (const Hit& hit : found) results.push_back({index::key_of_score(hit.score, distance)});
+    index::RecallMeter meter;
+    meter.add(results, exact.size(), index::key_of_score(exact.back().score, distance));
+    return static_cast<float>(meter.recall());
 }
 
 }  // namespace

@@ -1,9 +1,6 @@
 // Packing: how the codes of a graph's nodes are stored. A code has one byte per dimension
 // (code_distance.h); packed codes are smaller and less exact. Distances between a query and packed
 // codes are estimates of the distances between the codes.
-//
-//   bits1 .. bits4     about this many bits per dimension, after a rotation (rotation.h)
-//   product8 .. 64     one byte for each 2, 4, 8 or 16 dimensions
 // Thread-safe: pure functions.
 #pragma once
 
@@ -21,15 +18,13 @@ enum class Packing : uint8_t {
     bits1_5 = 2,
     bits2 = 3,
     bits4 = 4,
-    product8 = 5,
-    product16 = 6,
-    product32 = 7,
-    product64 = 8,
+    // 5 to 8 were product quantisation. Searches of such a graph use its unpacked codes.
+    bits0_5 = 9,  // 1 bit for the first half of the dimensions
 };
-inline constexpr uint8_t kPackingMax = 8;
+inline constexpr uint8_t kPackingMax = 9;
 
-inline bool is_product(Packing packing) {
-    return packing >= Packing::product8;
+inline bool has_bits(Packing packing) {
+    return (packing != Packing::none && packing <= Packing::bits4) || packing == Packing::bits0_5;
 }
 
 // A code packed to bits starts with two f32 values, followed by one field per dimension. Fields of

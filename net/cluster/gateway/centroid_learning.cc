@@ -7,6 +7,7 @@
 #include <numeric>
 #include <random>
 
+#include "core/index/recall_meter.h"
 #include "core/vector/k_means.h"
 
 namespace grape::net::cluster::gateway {
@@ -120,7 +121,6 @@ class Learner {
     void choose_scale(const Vectors& vectors);
     void make_cells(const Table& points, size_t count);
     Result<std::vector<Probe>> run_probes(std::span<const payload::PointId> ids) const;
-    Reach measure(const std::vector<Probe>& probes, uint64_t points, double margin) const;
     Reach choose_reach(const std::vector<Probe>& probes, uint64_t points) const;
 
     const Sample& sample_;
@@ -229,31 +229,28 @@ Result<std::vector<Learner::Probe>> Learner::run_probes(
     return out;
 }
 
-Reach Learner::measure(const std::vector<Probe>& probes, uint64_t points, double margin) const {
-    Reach out = {points, margin};
+// No sample proves a recall of 1.
+Reach Learner::choose_reach(const std::vector<Probe>& probes, uint64_t points) const {
+    constexpr double kNarrowest = 1e-3, kWidest = 1e20;
+    std::vector<double> needs;
     for (const Probe& probe : probes) {
-        const std::vector<bool> asked = out_.within(probe.margins, margin);
-        const auto found =
-            std::span(probe.found).first(std::min<size_t>(points, probe.found.size()));
+        const std::vector<bool> may_ask = out_.within(probe.margins, kWidest);
+        for (const uint32_t region :
+             std::span(probe.found).first(std::min<size_t>(points, probe.found.size())))
+            needs.push_back(may_ask[region] ? probe.margins[region] : HUGE_VAL);
+    }
+    const double needed =
+        options_.recall < 1 ? index::effort_for_recall<double>(needs, options_.recall) : kWidest;
+    Reach out = {points, std::clamp(needed, kNarrowest, kWidest)};
+    index::RecallMeter meter;
+    for (const double need : needs) meter.add(need <= out.margin ? 1 : 0, 1);
+    out.recall = meter.recall();
+    for (const Probe& probe : probes) {
+        const std::vector<bool> asked = out_.within(probe.margins, out.margin);
         out.regions += static_cast<double>(std::count(asked.begin(), asked.end(), true));
-        out.recall += static_cast<double>(std::ranges::count_if(
-                          found, [&asked](uint32_t each) -> bool { return asked[each]; })) /
-                      static_cast<double>(found.size());
     }
     out.regions /= static_cast<double>(probes.size());
-    out.recall /= static_cast<double>(probes.size());
     return out;
-}
-
-// The recall rises with the margin. No sample proves a recall of 1.
-Reach Learner::choose_reach(const std::vector<Probe>& probes, uint64_t points) const {
-    constexpr double kWidest = 1e20;
-    double low = 1e-3, high = kWidest;
-    while (options_.recall < 1 && high > 1.01 * low) {
-        const double middle = std::sqrt(low * high);
-        (measure(probes, points, middle).recall >= options_.recall ? high : low) = middle;
-    }
-    return measure(probes, points, high);
 }
 
 // The probes are left out of the cells, or they would look better than real searches.

@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::string_view kSettings[] = {
     R"({"binary": {}})", R"({"binary": {"encoding": "two_bits"}})", R"({"turbo": {}})",
-    R"({"product": {"compression": "x8"}})", R"({"scalar": {"type": "int8"}})"};
+    R"({"product": {"compression": "x64"}})", R"({"scalar": {"type": "int8"}})"};
 
 void set_quantization(TestDatabase& database, std::string_view value) {
     database.run(base::cat(R"({"update_collection": {"collection_name": "a",

@@ -1,4 +1,5 @@
 // Graphs with codes of neighbours: all formats, filters and deletions, tuning, and damaged files.
+#include "core/index/recall/format_choice.h"
 #include "tests/unit/core/index/graph/graph_tester.h"
 
 namespace grape::index::graph {
@@ -191,7 +192,13 @@ TEST(Tuning, projects_vectors_of_low_rank_in_the_same_way_with_any_number_of_thr
         GraphBuildOptions options;
         options.threads = threads;
         options.ef = 30;
-        const BuiltGraph graph = build_graph(vectors, options);
+        BuiltGraph graph = build_graph(vectors, options);
+        recall::DistinctVectors distinct{
+            vectors.shape, {}, std::vector<uint32_t>(2100, 1), vectors.reader()};
+        for (uint32_t i = 0; i < 2100; ++i) distinct.rows.push_back(TestVectors::row(i));
+        const auto never = [] { return false; };
+        graph.neighbours =
+            recall::choose_format(graph, distinct, *recall::draw_sample(distinct, never), never);
         EXPECT_EQ(graph.neighbours.projected_dims, 256u);
         GraphFiles files;
         contents.push_back(files.content(files.write(graph)));

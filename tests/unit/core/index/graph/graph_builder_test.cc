@@ -240,7 +240,7 @@ TEST(GraphBuilder, states_its_memory) {
         return needed.block_bytes + needed.other_bytes;
     };
     const uint64_t stated = memory_bytes(5000);
-    EXPECT_GT(stated, graph.blocks.memory.size() + graph.entries.size() * sizeof(VectorEntry));
+    EXPECT_GT(stated, graph.blocks.owner->size() + graph.entries.size() * sizeof(VectorEntry));
     EXPECT_GT(memory_bytes(10000), stated);
 }
 

@@ -7,6 +7,7 @@
 #include <random>
 
 #include "core/index/graph/graph_blocks.h"
+#include "storage/memory_block.h"
 
 namespace grape::index::graph {
 namespace {
@@ -36,7 +37,7 @@ class Codes {
   private:
     uint32_t dims_;
     size_t apart_;
-    GraphMemory memory_;
+    storage::MemoryBlock memory_;
 };
 
 struct Estimates {
@@ -45,7 +46,7 @@ struct Estimates {
 
 Estimates estimate(Codes& codes, uint32_t dims, uint32_t bits, const uint8_t* query,
                    const uint8_t* node, size_t count) {
-    GraphMemory near;
+    storage::MemoryBlock near;
     const GraphShape shape{0, vector::Datatype::f32, vector::Distance::euclid, dims};
     NeighbourEncoder encoder(shape, CodeScale(shape, {}), {bits, 0});
     EXPECT_TRUE(near.allocate(encoder.bytes()).ok());

@@ -7,9 +7,8 @@ namespace {
 using storage::Placement;
 using vector::codes::Packing;
 
-constexpr Packing kPackings[] = {Packing::bits1,     Packing::bits1_5,  Packing::bits2,
-                                 Packing::bits4,     Packing::product8, Packing::product16,
-                                 Packing::product32, Packing::product64};
+constexpr Packing kPackings[] = {Packing::bits0_5, Packing::bits1, Packing::bits1_5, Packing::bits2,
+                                 Packing::bits4};
 
 GraphBuildOptions packed_by(Packing packing, uint32_t threads = 1) {
     GraphBuildOptions options;
@@ -29,7 +28,7 @@ TEST(PackedGraph, finds_most_of_the_nearest) {
             const auto segment =
                 files.open(files.write(build_graph(vectors, packed_by(packing))), vectors.shape);
             ASSERT_TRUE(segment->verify().ok());
-            EXPECT_GE(tester.recall(*segment, 10), packing == Packing::product64 ? 0.8 : 0.9);
+            EXPECT_GE(tester.recall(*segment, 10), packing == Packing::bits0_5 ? 0.8 : 0.9);
             EXPECT_GE(tester.recall(*segment, 100), 0.95);
             const auto more = [](GraphQuery& query) { query.codes.oversampling = 40; };
             EXPECT_GE(tester.recall(*segment, 10, more), 0.97);
@@ -39,7 +38,7 @@ TEST(PackedGraph, finds_most_of_the_nearest) {
 
 TEST(PackedGraph, is_smaller) {
     const size_t code_bytes = 1536;
-    const size_t sizes[] = {1536, 200, 296, 392, 776, 768, 384, 192, 96};
+    const size_t sizes[] = {1536, 200, 296, 392, 776, 768, 384, 192, 96, 104};
     for (const Packing packing : kPackings) {
         EXPECT_EQ(packing::CodePacker::packed_bytes(packing, code_bytes),
                   sizes[static_cast<int>(packing)]);
@@ -66,7 +65,7 @@ TEST(PackedGraph, every_placement_gives_the_same_answers) {
     GraphBuildOptions options;
     options.block_bytes_max = 0;
     const auto plain = files.open(files.write(build_graph(vectors, options)), vectors.shape);
-    for (const Packing packing : {Packing::bits1, Packing::bits1_5, Packing::product32}) {
+    for (const Packing packing : {Packing::bits1, Packing::bits1_5, Packing::bits0_5}) {
         const auto section = files.write(build_graph(vectors, packed_by(packing)), 100);
         const auto pinned = files.open(section, vectors.shape, Placement::pinned);
         for (const auto placement : {Placement::cached, Placement::cold}) {
@@ -90,7 +89,7 @@ TEST(PackedGraph, every_placement_gives_the_same_answers) {
 
 TEST(PackedGraph, is_the_same_with_any_number_of_threads) {
     const TestVectors vectors = make_vectors(graph_shape(20), 1000, 3);
-    for (const Packing packing : {Packing::bits2, Packing::product16}) {
+    for (const Packing packing : {Packing::bits2, Packing::bits0_5}) {
         const BuiltGraph one = build_graph(vectors, packed_by(packing));
         const BuiltGraph three = build_graph(vectors, packed_by(packing, 3));
         EXPECT_EQ(one.packer->parameters(), three.packer->parameters());
@@ -106,7 +105,7 @@ TEST(PackedGraph, continues_as_a_graph_with_another_packing) {
         return base::Status::make_internal("no vector must be read");
     };
     for (const Packing packing :
-         {Packing::bits1, Packing::product8, Packing::none, Packing::bits4}) {
+         {Packing::bits1, Packing::bits0_5, Packing::none, Packing::bits4}) {
         auto builder =
             GraphBuilder::create(vectors.shape, packed_by(packing), {}, not_read, {segment, {}});
         ASSERT_TRUE(builder.ok()) << builder.status().to_string();
@@ -116,6 +115,50 @@ TEST(PackedGraph, continues_as_a_graph_with_another_packing) {
         EXPECT_EQ(segment->count(), 2000u);
         ASSERT_TRUE(segment->verify().ok());
         EXPECT_GE(GraphTester(vectors).recall(*segment, 10), 0.95);
+    }
+}
+
+// Gives a section the product quantisation of earlier versions, with zeros for its own parts.
+std::string as_product(const std::string& content, const GraphShape& shape, uint32_t packing) {
+    GraphHeader header;
+    EXPECT_TRUE(decode_header(base::as_bytes(content), &header));
+    const GraphLayout from(header, shape);
+    header.packing = packing;
+    const GraphLayout to(header, shape);
+    EXPECT_EQ(to.block.code_bytes, shape.code_bytes() >> (packing - 4));
+    EXPECT_GE(to.rows - to.packer, 256 * shape.code_bytes());
+    std::string out = encode_header(header);
+    const auto copy = [&](uint64_t place, uint64_t first, uint64_t end) {
+        out.resize(static_cast<size_t>(place));
+        out.append(content, static_cast<size_t>(first), static_cast<size_t>(end - first));
+    };
+    copy(to.centres, from.centres, from.packer);
+    copy(to.rows, from.rows, from.blocks);
+    for (uint64_t node = 0; node < header.count; ++node) {
+        const uint64_t block = from.blocks + node * from.block.stride();
+        copy(to.blocks + node * to.block.stride() + to.block.links_at(),
+             block + from.block.links_at(), block + from.block.stride());
+    }
+    copy(to.codes, from.codes, from.end);
+    return out;
+}
+
+TEST(PackedGraph, with_product_quantisation_is_searched_unpacked_and_continues_with_bits) {
+    const TestVectors vectors = make_vectors(graph_shape(70), 1000, 7);
+    GraphFiles files;
+    const std::string content =
+        files.content(files.write(build_graph(vectors, packed_by(Packing::bits1))));
+    for (uint32_t packing = 5; packing <= 8; ++packing) {
+        const std::string old = as_product(content, vectors.shape, packing);
+        const auto segment = files.open(files.write_raw(old, {0, old.size()}), vectors.shape);
+        ASSERT_TRUE(segment != nullptr && segment->verify().ok());
+        EXPECT_EQ(segment->codes_name(), "bytes");
+        EXPECT_GE(GraphTester(vectors).recall(*segment, 10), 0.99);
+        auto builder =
+            GraphBuilder::create(vectors.shape, packed_by(Packing::bits2), {}, {}, {segment, {}});
+        ASSERT_TRUE((*builder)->run().ok());
+        const auto next = files.open(files.write((*builder)->take()), vectors.shape);
+        EXPECT_GE(GraphTester(vectors).recall(*next, 10), 0.95);
     }
 }
 
@@ -139,7 +182,7 @@ TEST(PackedGraph, equal_vectors_and_few_vectors_can_be_packed) {
 // A changed byte is reported as corrupt or is harmless.
 TEST(PackedGraph, damaged_bytes_are_harmless) {
     const TestVectors vectors = make_vectors(graph_shape(4), 12, 6, 1);
-    for (const Packing packing : {Packing::bits1_5, Packing::product64}) {
+    for (const Packing packing : {Packing::bits1_5, Packing::bits0_5}) {
         GraphFiles files;
         const auto section = files.write(build_graph(vectors, packed_by(packing)));
         const auto blob = files.blob(section, Placement::pinned);

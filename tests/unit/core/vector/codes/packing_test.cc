@@ -120,7 +120,7 @@ TEST(BitsDistances, every_target_gives_the_same) {
     }
     EXPECT_GE(targets, 1);
     EXPECT_EQ(bits_distances_for(CodeTarget::scalar, Packing::none), nullptr);
-    EXPECT_EQ(bits_distances_for(CodeTarget::scalar, Packing::product8), nullptr);
+    EXPECT_EQ(bits_distances(Packing::bits0_5), bits_distances(Packing::bits1));
 }
 
 TEST(BitsDistances, damaged_codes_give_some_distance) {
