@@ -60,6 +60,17 @@ Status search_segment(const SegmentView& segment, uint32_t first, uint32_t end, 
 
 }  // namespace
 
+// One line of each in turn: the CPU then continues all of them by itself, also beyond the limit.
+// The first-level cache may be too small for them.
+void prefetch_vectors(std::span<const uint8_t* const> vectors, size_t bytes) {
+    constexpr size_t kBytesMax = 1536, kLine = 64;
+    for (size_t at = 0; at < std::min(bytes, kBytesMax); at += kLine) {
+        for (const uint8_t* const vector : vectors) {
+            if (vector != nullptr) __builtin_prefetch(vector + at, 0, 2);
+        }
+    }
+}
+
 float key_of_score(float score, vector::Distance distance) {
     if (std::isnan(score)) return kWorst;
     return std::clamp(higher_is_better(distance) ? -score : score, -kWorst, kWorst);

@@ -39,6 +39,9 @@ base::Status flat_search(std::span<const SegmentView> segments, const FlatShape&
 base::Status search_unindexed(const SegmentView& segment, uint32_t first, uint32_t end,
                               const FlatShape& shape, const FlatQuery& query);
 
+// Fetches the vectors into the cache, except null ones. About 16 at once are fastest.
+void prefetch_vectors(std::span<const uint8_t* const> vectors, size_t bytes);
+
 // Offers a row to the heap of the query, if it passes its test.
 base::Status offer(const FlatQuery& query, Candidate candidate);
 

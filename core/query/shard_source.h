@@ -56,8 +56,6 @@ struct FieldIndex {
 
 class ShardSource : public index::dense::RowVectors {
   public:
-    // All row numbers are less than this.
-    virtual uint32_t high() const = 0;
     virtual uint32_t live() const = 0;
     virtual bool alive(uint32_t row) const = 0;
     virtual payload::PointId id(uint32_t row) const = 0;

@@ -24,15 +24,6 @@ class UnlistedRows final : public RowTest {
     const list::ListSet& lists_;
 };
 
-// Into the second-level cache, because the first may be too small for all candidates. The CPU
-// itself prefetches the rest of a longer vector.
-void prefetch(const uint8_t* vector, size_t bytes) {
-    constexpr size_t kBytesMax = 1024, kLine = 64;
-    for (size_t i = 0; i < std::min(bytes, kBytesMax); i += kLine) {
-        __builtin_prefetch(vector + i, 0, 2);
-    }
-}
-
 // A running query.
 class Search : public Planner {
   public:
@@ -105,8 +96,8 @@ base::Status Search::score_rows(std::span<const Item> items, RowOf row_of, const
         for (const Item& each : part) source_.rows.prefetch(std::invoke(row_of, each));
         for (size_t i = 0; i < part.size(); ++i) {
             vectors[i] = source_.rows.peek(source_.number, std::invoke(row_of, part[i]));
-            if (vectors[i] != nullptr) prefetch(vectors[i], bytes);
         }
+        prefetch_vectors(std::span(vectors).first(part.size()), bytes);
         for (size_t i = 0; i < part.size(); ++i) {
             if (vectors[i] != nullptr) {
                 GRAPE_TRY(take(first + i, key_of(vectors[i])));
@@ -164,8 +155,12 @@ base::Status Search::search_lists() {
 // Searches the vectors that are not in the graph.
 base::Status Search::search_unindexed(const FlatQuery& query) {
     if (indexes_.partitions != nullptr) {
+        double share = query_.filter == nullptr ? 1 : 0;
+        // The filter also counts the rows that lack this vector.
+        if (share == 0 && query.test == query_.filter && query_.filter->is_exact())
+            share = static_cast<double>(query_.filter->count_max()) / source_.rows.high();
         GRAPE_TRY(list::search_partitions(*indexes_.partitions, query, places_in(source_, true),
-                                          wish_.reach_recall, wanted()));
+                                          wish_.reach_recall, wanted(), share));
     }
     const auto& codes = source_.vectors.parts().codes;
     if (codes != nullptr && source_.is_published) return codes->search(indexes_.segments, query);

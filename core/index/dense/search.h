@@ -35,6 +35,8 @@ class PlannedFilter : public RowTest {
 // The vectors of a shard by row. `number` is that of a vector in the collection.
 class RowVectors : public RowOrder {
   public:
+    // All row numbers are less than this.
+    virtual uint32_t high() const = 0;
     // Returns a block with one vector. `vectors` is null if the row has none.
     virtual base::Result<VectorBlock> vector(uint32_t number, uint32_t row) const = 0;
     // A faster vector() for dense vectors. Returns null if that is needed instead.

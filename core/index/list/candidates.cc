@@ -86,20 +86,31 @@ Status Candidates::score_until(float Estimate::*value) {
 
 Status Candidates::score(std::span<const Estimate> entries) {
     const FlatShape& shape = space_.shape();
+    constexpr size_t kAtOnce = 16;
     places_.clear();
+    vectors_.clear();
     for (const Estimate& entry : entries) {
         GRAPE_ASSIGN(const Place place, find_(entry));
         if (place.data == nullptr) continue;
         if (query_.test != nullptr && !query_.test->may_match(place.row)) continue;
-        place.data->announce(place.position);
         places_.emplace_back(place, &entry);
+        vectors_.push_back(place.data->peek(place.position));
+        if (vectors_.back() == nullptr) place.data->announce(place.position);
     }
     const vector::ScoreBlock kernel = vector::score_block(shape.datatype, shape.distance);
-    for (const auto& [place, entry] : places_) {
+    VectorBlock block;
+    for (size_t i = 0; i < places_.size(); ++i) {
+        const auto& [place, entry] = places_[i];
         GRAPE_TRY(query_.stop.check());
-        GRAPE_ASSIGN(const VectorBlock block, place.data->block(place.position, 1));
+        if (i % kAtOnce == 0)
+            prefetch_vectors({&vectors_[i], std::min(kAtOnce, places_.size() - i)},
+                             space_.row_bytes());
+        if (vectors_[i] == nullptr) {
+            GRAPE_ASSIGN(block, place.data->block(place.position, 1));
+        }
         float score = 0;
-        kernel(query_.query, block.vectors, 0, 1, shape.dim, &score);
+        kernel(query_.query, vectors_[i] != nullptr ? vectors_[i] : block.vectors, 0, 1, shape.dim,
+               &score);
         const float key = key_of_score(score, shape.distance);
         if (key > query_.top->bound()) continue;
         if (query_.test != nullptr) {

@@ -57,6 +57,7 @@ class Candidates {
     ListScanner scanner_;
     std::vector<Estimate> pending_, hits_;
     std::vector<std::pair<Place, const Estimate*>> places_;
+    std::vector<const uint8_t*> vectors_;  // of these places; null unless they are in memory
 };
 
 }  // namespace grape::index::list

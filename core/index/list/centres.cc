@@ -2,9 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <deque>
 #include <limits>
-#include <numeric>
-#include <tuple>
 
 #include "core/vector/k_means.h"
 
@@ -15,6 +14,7 @@ using base::Result;
 using base::Status;
 
 constexpr int kRounds = 6;
+constexpr uint32_t kFirstPerCentre = 24;  // the part of the sample that k-means uses
 constexpr uint32_t kGroupsPerSample = 4;  // a group trains on at most 4 times the average sample
 
 uint32_t group_count(uint32_t centres) {
@@ -22,7 +22,7 @@ uint32_t group_count(uint32_t centres) {
 }
 
 uint64_t points_max(uint32_t centres) {
-    return uint64_t{kGroupsPerSample} * kSamplePerCentre * group_count(centres);
+    return uint64_t{kGroupsPerSample} * kFirstPerCentre * group_count(centres);
 }
 
 class Trainer {
@@ -37,6 +37,7 @@ class Trainer {
     Status assign(std::span<const float> centres, std::span<uint32_t> nearest);
     // Leaves out the centres without points.
     Result<std::vector<float>> cluster(size_t count);
+    Status refine(uint32_t sample_size, size_t at_once, Centres& centres);
 
   private:
     const float* point(size_t index) const { return points_.data() + index * dim_; }
@@ -83,29 +84,65 @@ Result<std::vector<float>> Trainer::cluster(size_t count) {
     return out;
 }
 
-void add_group(const Space& space, const float* centre, const std::vector<float>& members,
-               Centres& out) {
+// Returns the list of `count` centres from number `first` on.
+std::vector<uint8_t> make_group(const Space& space, const float* centre, const Centres& all,
+                                size_t first, size_t count) {
     const ListLayout layout{space.dim(), kCentreBits};
-    const size_t dim = space.dim(), count = members.size() / dim;
     EntryEncoder encoder(space, kCentreBits);
     std::vector<uint8_t> bytes(count * layout.entry_bytes());
     std::vector<const uint8_t*> entries;
     Point point;
     for (size_t i = 0; i < count; ++i) {
-        point.values.assign(&members[i * dim], &members[i * dim] + dim);
+        const float* const values = &all.values[(first + i) * layout.dim];
+        point.values.assign(values, values + layout.dim);
         uint8_t* const entry = &bytes[i * layout.entry_bytes()];
-        encoder.encode(point, centre, static_cast<uint32_t>(out.values.size() / dim + i), entry);
+        encoder.encode(point, centre, static_cast<uint32_t>(first + i), entry);
         entries.push_back(entry);
     }
-    out.groups.push_back(make_list(layout, centre, entries));
-    out.values.insert(out.values.end(), members.begin(), members.end());
+    return make_list(layout, centre, entries);
+}
+
+// Each point pulls its nearest centre towards it, whatever group that is in (Sculley, "Web-scale
+// k-means clustering", 2010). Searches then scan about a sixth less.
+Status Trainer::refine(uint32_t sample_size, size_t at_once, Centres& centres) {
+    constexpr uint32_t kBatches = 6;
+    constexpr size_t kGroupsMax = 4;
+    std::vector<float> weights(centres.values.size() / dim_, 8);
+    std::vector<uint32_t> part;
+    for (uint32_t batch = 0; batch < kBatches; ++batch) {
+        for (float& weight : weights) weight *= 0.8F;
+        std::deque<Assigner> assigners;
+        while (assigners.size() < workers_.count())
+            assigners.emplace_back(space_, centres, Layout::blocks);
+        for (uint32_t next = batch; next < sample_size;) {
+            for (part.clear(); next < sample_size && part.size() < at_once; next += kBatches)
+                part.push_back(next);
+            GRAPE_TRY(load(part, at_once));
+            GRAPE_TRY(workers_.run(part.size(), stop_, [&](size_t i, size_t worker) {
+                part[i] = assigners[worker].nearest({point(i), dim_}, kGroupsMax);
+            }));
+            for (size_t i = 0; i < part.size(); ++i) {
+                float* const centre = &centres.values[part[i] * dim_];
+                const float share = 1 / ++weights[part[i]];
+                std::transform(
+                    centre, centre + dim_, point(i), centre,
+                    [share](float own, float other) { return own + (other - own) * share; });
+            }
+        }
+        for (std::vector<uint8_t>& group : centres.groups) {
+            const CodeList old = *CodeList::parse({space_.dim(), kCentreBits}, group);
+            group = make_group(space_, reinterpret_cast<const float*>(old.centre()), centres,
+                               old.item(0), old.count());
+        }
+    }
+    return {};
 }
 
 // The most memory that find_centres() needs.
 uint64_t centres_bytes(const Space& space, uint32_t wanted) {
     const uint64_t centres = uint64_t{wanted} + group_count(wanted);
     return (centres * 5 / 4 + points_max(wanted)) * (space.dim() * sizeof(float) + 8) +
-           centres * kSamplePerCentre * 24;
+           centres * kSamplePerCentre * 8;
 }
 
 }  // namespace
@@ -143,8 +180,9 @@ Result<Centres> find_centres(const Space& space, uint32_t wanted, uint32_t sampl
                              const std::function<bool()>& stop, uint32_t groups_max) {
     const size_t dim = space.dim();
     const auto at_once = static_cast<size_t>(points_max(wanted));
-    std::vector<uint32_t> all(sample_size);
-    std::iota(all.begin(), all.end(), 0u);
+    std::vector<uint32_t> all(std::min<size_t>(sample_size, size_t{wanted} * kFirstPerCentre));
+    for (uint64_t i = 0; i < all.size(); ++i)
+        all[static_cast<size_t>(i)] = static_cast<uint32_t>(i * sample_size / all.size());
     Trainer trainer(space, read, workers, stop);
     GRAPE_TRY(trainer.load(all, at_once));
     GRAPE_ASSIGN(const std::vector<float> groups,
@@ -164,10 +202,14 @@ Result<Centres> find_centres(const Space& space, uint32_t wanted, uint32_t sampl
     for (size_t group = 0; group < members.size(); ++group) {
         if (members[group].empty()) continue;
         GRAPE_TRY(trainer.load(members[group], at_once));
-        const uint64_t share = uint64_t{wanted} * members[group].size() / sample_size + 1;
+        const uint64_t share = uint64_t{wanted} * members[group].size() / all.size() + 1;
         GRAPE_ASSIGN(const std::vector<float> centres, trainer.cluster(static_cast<size_t>(share)));
-        add_group(space, &groups[group * dim], centres, out);
+        const size_t first = out.values.size() / dim;
+        out.values.insert(out.values.end(), centres.begin(), centres.end());
+        out.groups.push_back(
+            make_group(space, &groups[group * dim], out, first, centres.size() / dim));
     }
+    GRAPE_TRY(trainer.refine(sample_size, at_once, out));
     return out;
 }
 
@@ -186,20 +228,20 @@ Assigner::Assigner(const Space& space, const Centres& centres, Layout layout)
 }
 
 uint32_t Assigner::encode(const uint8_t* stored, uint32_t row, uint8_t* entry) {
-    space_.point_of_stored(stored, scanner_.point());
-    const uint32_t partition = nearest();
-    encoder_.encode(scanner_.point(), origins_[partition], row, entry);
+    constexpr size_t kGroupsMax = 8;
+    space_.point_of_stored(stored, point_);
+    const uint32_t partition = nearest(point_.values, kGroupsMax);
+    encoder_.encode(point_, origins_[partition], row, entry);
     return partition;
 }
 
 // Estimates the distances of the centres in the nearest groups, and computes those of the best.
-uint32_t Assigner::nearest() {
-    constexpr size_t kGroupsMax = 8;
+uint32_t Assigner::nearest(std::span<const float> point, size_t groups_max) {
     constexpr double kDeviations = 2;
-    const float* const point = scanner_.point().values.data();
+    scanner_.point().values.assign(point.begin(), point.end());
     const auto distance_of = [&](const void* centre) {
         float distance = 0;
-        space_.distances(point, static_cast<const float*>(centre), 1, &distance);
+        space_.distances(point.data(), static_cast<const float*>(centre), 1, &distance);
         return distance;
     };
     order_.clear();
@@ -207,7 +249,7 @@ uint32_t Assigner::nearest() {
         order_.emplace_back(distance_of(groups_[i].centre()), i);
     }
     const auto end =
-        order_.begin() + static_cast<std::ptrdiff_t>(std::min(order_.size(), kGroupsMax));
+        order_.begin() + static_cast<std::ptrdiff_t>(std::min(order_.size(), groups_max));
     std::partial_sort(order_.begin(), end, order_.end());
     std::pair<double, uint32_t> best(std::numeric_limits<double>::infinity(), 0);
     for (auto group = order_.begin(); group != end; ++group) {

@@ -26,7 +26,7 @@ struct Centres {
 
 // Reads vector number `index` of a sample.
 using ReadPoint = std::function<base::Status(uint32_t index, Point& out)>;
-inline constexpr uint32_t kSamplePerCentre = 32;
+inline constexpr uint32_t kSamplePerCentre = 96;
 // Makes about `wanted` centres, but at least one. Returns Code::cancelled if `stop` returns true.
 base::Result<Centres> find_centres(const Space& space, uint32_t wanted, uint32_t sample_size,
                                    const ReadPoint& read, Workers& workers,
@@ -45,14 +45,14 @@ class Assigner {
     Assigner(const Space& space, const Centres& centres, Layout layout);
     // Writes the entry of a stored vector, and returns its partition.
     uint32_t encode(const uint8_t* stored, uint32_t row, uint8_t* entry);
+    uint32_t nearest(std::span<const float> point, size_t groups_max);
 
   private:
-    uint32_t nearest();
-
     const Space& space_;
     const Centres& centres_;
     std::vector<CodeList> groups_;
     std::vector<const float*> origins_;  // by partition
+    Point point_;
     ListScanner scanner_;
     EntryEncoder encoder_;
     std::vector<std::pair<float, uint32_t>> order_;

@@ -106,7 +106,8 @@ Result<Centres> ListBuilder::train(std::span<const uint32_t> sample, uint32_t ce
         GRAPE_ASSIGN(const Place place, find_({.item = row}));
         GRAPE_ASSIGN(const VectorBlock block, read({&place, 1}));
         const base::Bytes stored = block.at(block.first);
-        const uint64_t token = uint64_t{index} * 0x9E3779B1u % (stored.size() / space_.row_bytes());
+        const uint64_t token =
+            (uint64_t{index} * 0x9E3779B1u >> 16) % (stored.size() / space_.row_bytes());
         space_.point_of_stored(&stored[static_cast<size_t>(token) * space_.row_bytes()], out);
         return {};
     };

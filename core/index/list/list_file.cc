@@ -48,6 +48,7 @@ std::string ReachCurve::encode() const {
     std::string out;
     for (const float reach : reaches) append_float(out, reach);
     for (const float rank : ranks) append_float(out, rank);
+    append_float(out, unit);
     return out;
 }
 
@@ -60,7 +61,8 @@ std::optional<ReachCurve> ReachCurve::decode(std::string_view bytes) {
             if (!(number >= 0)) in.fail();
         }
     }
-    return in.done() ? std::optional(out) : std::nullopt;
+    out.unit = read_float(in);
+    return in.done() && std::isfinite(out.unit) && out.unit > 0 ? std::optional(out) : std::nullopt;
 }
 
 Status ListWriter::add_cell(const float* centre, std::span<const uint8_t* const> entries) {

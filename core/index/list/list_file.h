@@ -8,6 +8,7 @@
 
 #include <array>
 #include <atomic>
+#include <cmath>
 #include <memory>
 
 #include "core/index/field/row_bitset.h"
@@ -31,11 +32,21 @@ struct ListFacts {
     float crowding = 0;          // ListFile::crowding() at that time
 };
 
-// How far searches must reach (partition_search.h) to find a share of the ten nearest vectors, and
-// how many of the nearest partitions hold that share. For multi-vectors, see token_search.h.
+// How far searches must reach (partition_search.h) to find a share of the ten nearest vectors. As
+// many lie in the partitions whose *weighted rank* is at most that in `ranks`. For multi-vectors,
+// see token_search.h.
 struct ReachCurve {
     static constexpr std::array<float, 5> recalls = {0.9F, 0.95F, 0.98F, 0.99F, 0.995F};
     std::array<float, recalls.size()> reaches{}, ranks{};
+    float unit = 1;  // of reaches in a weighted rank
+
+    double weighted(double rank, double reach) const {
+        return rank * (1 + reach / unit) * (1 + reach / unit);
+    }
+    // The greatest reach that a step allows at this rank. Negative if it allows none.
+    double reach_at(double rank, size_t step) const {
+        return unit * (std::sqrt(ranks[step] / rank) - 1);
+    }
 
     // Returns the place of the first measured recall that is high enough, or the end.
     static size_t step_of(float recall) {

@@ -50,6 +50,16 @@ std::pair<const uint8_t*, const uint8_t*> block_and_next(const CodeList& list, u
     return {list.block(first), ahead};
 }
 
+// Converts the numbers of the kernel.
+struct ValueScale {
+    double base = kNoValue, per_unit = 0;
+    float slack = 0, margin = 0;  // what the likely value adds, the second for each unit of factor
+
+    float least(uint32_t number) const {
+        return static_cast<float>(base + static_cast<int32_t>(number - kKernelZero) * per_unit);
+    }
+};
+
 }  // namespace
 
 ListScanner::ListScanner(const Space& space, bool by_product)
@@ -106,8 +116,13 @@ double ListScanner::estimate(const CodeList& list, double bound, double deviatio
         length = std::sqrt(centre);
         slack = 2e-6 * centre;
     }
+    const auto entries_from = [count = list.count()](uint32_t first) {
+        return count - first < kBlockEntries ? (1u << (count - first)) - 1 : UINT32_MAX;
+    };
     if (point_.is_clipped || !std::isfinite(centre + slack + header.spread)) {
-        for (uint32_t i = 0; i < list.count(); ++i) add(i, kNoValue, 0.0, 0.0);
+        const uint32_t zeros[kBlockEntries] = {};
+        for (uint32_t first = 0; first < list.count(); first += kBlockEntries)
+            add(first, entries_from(first), zeros, ValueScale());
         return kNoValue;
     }
     const double radius = header.radius, unit = header.unit;
@@ -134,40 +149,43 @@ double ListScanner::estimate(const CodeList& list, double bound, double deviatio
 
     const auto kernel = vector::codes::neighbour_distances(list.layout().bits);
     const auto below = static_cast<uint32_t>(std::min<double>(limit, INT32_MAX));
-    const double base = centre - slack, per_unit = 1 / scale;
-    uint32_t values[kBlockEntries];
+    const ValueScale to_value{centre - slack, 1 / scale, static_cast<float>(slack),
+                              static_cast<float>(std::min(2 * margin, 1e38))};
+    uint32_t numbers[kBlockEntries];
     for (uint32_t first = 0; first < list.count(); first += kBlockEntries) {
-        const uint32_t left = list.count() - first;
         const auto [block, ahead] = block_and_next(list, first, expected, block_);
-        uint32_t near = kernel(frame.tables.data(), block, ahead, kKernelZero, below, values);
-        if (left < kBlockEntries) near &= (1u << left) - 1;
-        for (; near != 0; near &= near - 1) {
-            const auto i = static_cast<uint32_t>(std::countr_zero(near));
-            add(first + i, base + (values[i] - double{kKernelZero}) * per_unit, slack, margin);
-        }
+        const uint32_t near =
+            kernel(frame.tables.data(), block, ahead, kKernelZero, below, numbers);
+        if (near != 0) add(first, near & entries_from(first), numbers, to_value);
     }
     return centre;
 }
 
 double ListScanner::scan(const CodeList& list, uint32_t number, double bound, double deviations,
                          std::vector<Estimate>& out, Frame* frame) {
-    const auto add = [&](uint32_t i, double least, double slack, double margin) {
-        const auto low = static_cast<float>(least);
-        const auto likely = static_cast<float>(least + slack + 2 * margin * list.factor(i));
-        out.push_back({low, std::max(low, likely), list.item(i), number});
+    const auto add = [&](uint32_t first, uint32_t near, const uint32_t* numbers, ValueScale scale) {
+        for (const CodeList own = list; near != 0; near &= near - 1) {  // a copy, in registers
+            const auto i = static_cast<uint32_t>(std::countr_zero(near));
+            const float least = scale.least(numbers[i]);
+            out.push_back({least, least + (scale.slack + scale.margin * own.factor(first + i)),
+                           own.item(first + i), number});
+        }
     };
     return estimate(list, bound, deviations, frame, add);
 }
 
 double ListScanner::value_of_centre(const CodeList& list) {
-    return estimate(list, kNoValue, 0, nullptr, [](uint32_t, double, double, double) {});
+    return estimate(list, kNoValue, 0, nullptr, [](auto...) {});
 }
 
 void ListScanner::scan_all(const CodeList& list, double deviations, std::vector<float>& least,
                            Frame* frame) {
-    estimate(list, -kNoValue, deviations, frame, [&least](uint32_t, double value, double, double) {
-        least.push_back(static_cast<float>(value));
-    });
+    const auto add = [&](uint32_t first, uint32_t, const uint32_t* numbers, ValueScale scale) {
+        float values[kBlockEntries];
+        for (size_t i = 0; i < kBlockEntries; ++i) values[i] = scale.least(numbers[i]);
+        least.insert(least.end(), values, values + std::min(kBlockEntries, list.count() - first));
+    };
+    estimate(list, -kNoValue, deviations, frame, add);
 }
 
 }  // namespace grape::index::list

@@ -228,8 +228,7 @@ Status ListSearch::run(const FlatQuery& query, const FindPlace& find, float reca
     TopK top = query.top->like(static_cast<size_t>(results));
     const Space& space = groups_.front().part->file->space();
     Candidates candidates(space, {query.query, &top, query.test, query.stop},
-                          Candidates::Items::others, find,
-                          deviations_for(recall) * (recall > 0.995F ? 1 : 0.65 + 0.35 * ease));
+                          Candidates::Items::others, find, deviations_for(recall, results));
     GRAPE_TRY(rank_cells(candidates.scanner()));
     std::vector<Ranked> order = ranks_;
     entries_.reserve(256);

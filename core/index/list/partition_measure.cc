@@ -5,6 +5,7 @@
 #include <deque>
 #include <limits>
 
+#include "core/index/recall_meter.h"
 #include "core/vector/convert.h"
 
 namespace grape::index::list {
@@ -36,13 +37,16 @@ class Probe {
 
     // Gives the pass over all partitions a good bound.
     Status start() {
-        std::vector<PartitionWalk::Near> left = walk_.estimate_centres();
+        std::vector<PartitionWalk::Near> left = centres();
         if (kind_ == QueryKind::foreign) {
             const auto own = std::ranges::min_element(left);
             done_.push_back(own->second);
             left.erase(own);
         }
-        return walk_.scan_nearest(8, left, done_);
+        walk_.sort_nearest(left, 8);
+        left.resize(std::min<size_t>(left.size(), 8));
+        for (const PartitionWalk::Near& each : left) done_.push_back(each.second);
+        return walk_.scan_round(left);
     }
     Status scan(const CodeList& list, uint32_t partition) {
         return std::ranges::count(done_, partition) != 0 ? Status() : walk_.scan(list, partition);
@@ -51,7 +55,7 @@ class Probe {
     Status finish(std::array<Needs, kKinds>& all) {
         GRAPE_TRY(walk_.candidates().finish());
         const double bound = walk_.candidates().bound();
-        const std::vector<PartitionWalk::Near> centres = walk_.estimate_centres();
+        const std::vector<PartitionWalk::Near> centres = this->centres();
         const std::span<const Estimate> hits = walk_.candidates().hits();
         for (const Candidate& result : top_.take()) {
             const auto hit = std::ranges::find(hits, result.row, &Estimate::item);
@@ -68,6 +72,12 @@ class Probe {
 
   private:
     static constexpr double kDeviations = 3.5;
+    std::vector<PartitionWalk::Near> centres() {
+        std::vector<PartitionWalk::Near> out;
+        for (const float value : walk_.estimate_centres())
+            out.emplace_back(value, static_cast<uint32_t>(out.size()));
+        return out;
+    }
     static std::vector<uint8_t> encoded(const FlatShape& shape, std::span<const float> values) {
         std::vector<uint8_t> out(shape.dim * vector::query_element_bytes(shape.datatype));
         vector::encode_query(values, shape.datatype, shape.distance, out.data());
@@ -88,14 +98,6 @@ void blend(const FlatShape& shape, std::vector<float>& values, const std::vector
     for (size_t d = 0; d < values.size(); ++d) {
         const float sign = flips && (d * 0x9E3779B9u >> 15 & 1) != 0 ? -1 : 1;
         values[d] = sign * (0.625F * values[d] + 0.375F * other[d]);
-    }
-}
-
-void raise_to_quantiles(std::vector<float>& needed, std::span<float> out) {
-    std::ranges::sort(needed);
-    for (size_t i = 0; i < out.size() && !needed.empty(); ++i) {
-        const float place = ReachCurve::recalls[i] * static_cast<float>(needed.size());
-        out[i] = std::max(out[i], needed[static_cast<size_t>(place)]);
     }
 }
 
@@ -135,9 +137,18 @@ Result<ReachCurve> measure_reach(const ListFile& index, const FindPlace& find,
     std::array<Needs, kKinds> needed;
     for (Probe& probe : probes) GRAPE_TRY(probe.finish(needed));
     ReachCurve out;
+    const auto raise = [](std::span<float> limits, std::vector<float> needs) {
+        for (size_t i = 0; i < limits.size(); ++i)
+            limits[i] =
+                std::max(limits[i], effort_for_recall<float>(needs, ReachCurve::recalls[i]));
+    };
+    for (const Needs& needs : needed) raise(out.reaches, needs.reaches);
+    out.unit = std::clamp(out.reaches[ReachCurve::step_of(kDefaultRecall)] / 2, 0.01F, 1.0F);
     for (Needs& needs : needed) {
-        raise_to_quantiles(needs.reaches, out.reaches);
-        raise_to_quantiles(needs.ranks, out.ranks);
+        for (size_t i = 0; i < needs.ranks.size(); ++i)
+            needs.ranks[i] =
+                static_cast<float>(std::min(out.weighted(needs.ranks[i], needs.reaches[i]), 1e30));
+        raise(out.ranks, needs.ranks);
     }
     return out;
 }

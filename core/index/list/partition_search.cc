@@ -13,72 +13,87 @@ using base::Status;
 
 constexpr double kEndless = std::numeric_limits<double>::infinity();
 // Each round reads its partitions together, and improves the bound for the next one.
-constexpr size_t kFirstRound = 4, kRoundMax = 32;
+constexpr size_t kFirstRound = 4, kRoundMax = 32, kFirstSorted = 16;
+
+// Returns a value that at least kFirstSorted of these do not exceed, and usually few more.
+float first_limit(std::span<const float> values) {
+    std::array<float, kFirstSorted> least;
+    least.fill(std::numeric_limits<float>::infinity());
+    for (; values.size() >= least.size(); values = values.subspan(least.size())) {
+        for (size_t i = 0; i < least.size(); ++i)
+            least[i] = values[i] < least[i] ? values[i] : least[i];
+    }
+    return std::ranges::max(least);
+}
 
 }  // namespace
 
 PartitionWalk::PartitionWalk(const ListFile& index, const FlatQuery& query, FindPlace find,
                              double deviations)
     : index_(index),
+      test_(query.test),
       candidates_(index.space(), query, Candidates::Items::untested_rows, std::move(find),
                   deviations),
       nearest_(kEndless) {}
 
-std::vector<PartitionWalk::Near> PartitionWalk::estimate_centres() {
+std::vector<float> PartitionWalk::estimate_centres() {
     std::vector<float> values;
     values.reserve(index_.partitions());
     for (const CodeList& group : index_.centres()) candidates_.scanner().scan_all(group, 1, values);
     GRAPE_DCHECK(values.size() == index_.partitions());
-    std::vector<Near> out(values.size());
-    for (uint32_t i = 0; i < out.size(); ++i) out[i] = {values[i], i};
-    return out;
+    return values;
 }
 
-Status PartitionWalk::scan_nearest(size_t count, std::vector<Near>& left,
-                                   std::vector<uint32_t>& done) {
-    // With the dot product, the best vectors are often far from the centres.
-    const auto key_of = [](double value, uint32_t partition) {
-        return uint64_t{ordered_bits(static_cast<float>(value))} << 32 | partition;
+// With the dot product, the best vectors are often far from the centres.
+void PartitionWalk::sort_nearest(std::span<Near> all, size_t count) {
+    const auto sort = [&](const auto& value_of) {
+        const auto key_of = [&](const Near& near) {
+            return uint64_t{ordered_bits(value_of(near))} << 32 | near.second;
+        };
+        move_lowest_to_front(all, count, key_of);
+        std::ranges::sort(all.first(std::min(count, all.size())), {}, key_of);
     };
-    const auto dot_key_of = [&](const Near& near) {
+    if (!index_.space().is_dot()) return sort([](const Near& near) { return near.first; });
+    sort([&](const Near& near) {
         const double radius = std::min(index_.radius(near.second), 1e30F);
-        return key_of(near.first - candidates_.scanner().length() * radius / 2, near.second);
-    };
-    count = std::min(count, left.size());
-    if (index_.space().is_dot()) {
-        move_lowest_to_front(std::span(left), count, dot_key_of);
-    } else {
-        move_lowest_to_front(std::span(left), count,
-                             [&](const Near& near) { return key_of(near.first, near.second); });
-    }
-    const std::span<Near> nearest = std::span(left).first(count);
-    std::ranges::sort(nearest, {},
-                      [&](const Near& near) { return key_of(near.first, near.second); });
-    for (const Near& each : index_.is_cold() ? nearest : nearest.first(0))
-        index_.announce(each.second);
-    for (const Near& each : nearest) {
-        if (&each != &nearest.back())
+        return static_cast<float>(near.first - candidates_.scanner().length() * radius / 2);
+    });
+}
+
+Status PartitionWalk::scan_round(std::span<const Near> round) {
+    for (const Near& each : index_.is_cold() ? round : round.first(0)) index_.announce(each.second);
+    for (const Near& each : round) {
+        if (&each != &round.back())
             candidates_.scanner().expect(index_.bytes_of((&each)[1].second));
         ListFile::Held held;
         GRAPE_ASSIGN(const CodeList list, index_.read(each.second, held));
         GRAPE_TRY(scan(list, each.second));
-        done.push_back(each.second);
     }
-    left.erase(left.begin(), left.begin() + static_cast<std::ptrdiff_t>(count));
     return candidates_.improve();
 }
 
 Status PartitionWalk::scan(const CodeList& list, uint32_t partition) {
     GRAPE_ASSIGN(const double centre, candidates_.add(list, partition));
+    if (test_ != nullptr) {
+        uint32_t entry = 0;
+        const bool is_ranked = !is_beyond_nearest(partition, candidates_.bound());
+        const uint32_t end = is_ranked ? std::min(list.count(), kBlockEntries) : 0;
+        while (entry < end && !test_->may_match(list.item(entry))) ++entry;
+        barren_ += entry == end ? 1 : 0;
+    }
     if (std::isfinite(centre)) nearest_ = std::min(nearest_, centre);
     return {};
 }
 
+// Zero vectors are nearer to their centres than their scores say.
+bool PartitionWalk::can_judge(double bound) const {
+    return std::isfinite(bound) &&
+           (index_.space().shape().distance != vector::Distance::cosine || bound < 2);
+}
+
 double PartitionWalk::reach_of(const Near& near, double bound) {
     const double radius = index_.radius(near.second);
-    const bool is_cosine = index_.space().shape().distance == vector::Distance::cosine;
-    // Zero vectors are nearer to their centres than their scores say.
-    if (!std::isfinite(bound + radius + near.first) || (is_cosine && bound >= 2)) return -kEndless;
+    if (!can_judge(bound) || !std::isfinite(radius + near.first)) return -kEndless;
     if (index_.space().is_dot()) {
         return (near.first - bound) / std::max(2 * candidates_.scanner().length() * radius, 1e-36);
     }
@@ -87,24 +102,12 @@ double PartitionWalk::reach_of(const Near& near, double bound) {
            (2 * root(bound));
 }
 
-double PartitionWalk::value_beyond(double reach, double bound) const {
-    const bool is_cosine = index_.space().shape().distance == vector::Distance::cosine;
-    if (index_.space().is_dot() || (is_cosine && bound >= 2)) return kEndless;
-    const double distance = 2 * reach * std::sqrt(std::max(bound, 1e-36)) +
-                            std::sqrt(std::max({nearest_, bound, 1e-36}));
-    return distance * distance;
-}
-
-double PartitionWalk::value_within(double reach, double bound) const {
-    if (index_.space().is_dot()) return -kEndless;
+// Estimates of centres are floats, so the limit allows for their rounding.
+double PartitionWalk::value_at(double reach, double bound) const {
+    if (!can_judge(bound) || reach == kEndless) return kEndless;
     const double distance =
         2 * reach * std::sqrt(std::max(bound, 1e-36)) + std::sqrt(std::max(nearest_, 1e-36));
-    return distance * distance;
-}
-
-bool PartitionWalk::is_beyond_nearest(const Near& near, double bound) const {
-    const double radius = index_.radius(near.second);
-    return bound - radius * radius > nearest_;
+    return reach < 0 ? std::numeric_limits<float>::lowest() : distance * distance * (1 + 1e-6);
 }
 
 float measured_recall(float recall) {
@@ -112,68 +115,88 @@ float measured_recall(float recall) {
     return step < ReachCurve::recalls.size() ? ReachCurve::recalls[step] : 1;
 }
 
-double deviations_for(float recall) {
+// The more results there are, the smaller is the share of those near the last one.
+double deviations_for(float recall, uint64_t results) {
     constexpr double kDeviations[] = {1.4, 1.7, 2, 2.3, 2.6, 3.5};
-    return kDeviations[ReachCurve::step_of(recall)];
+    const double ease = std::sqrt(10 / std::max(static_cast<double>(results), 10.0));
+    return kDeviations[ReachCurve::step_of(recall)] * (recall > 0.995F ? 1 : 0.65 + 0.35 * ease);
 }
 
-// Each of the two limits would miss its share, so both are a little wider than measured.
+// The limits are a little wider than measured, because the codes also miss some results.
 Status search_partitions(const ListFile& index, const FlatQuery& query, const FindPlace& find,
-                         float recall, uint64_t results) {
-    constexpr double kMoreReach = 1.1, kMoreRanks = 1.5;
+                         float recall, uint64_t results, double share) {
+    using Near = PartitionWalk::Near;
+    constexpr double kMoreReach = 1.1, kMoreRanks = 1.2;
     const ReachCurve& curve = index.curve();
-    const size_t step = ReachCurve::step_of(recall);
-    const bool has_rank_limit = query.test == nullptr && !index.space().is_dot();
+    const size_t step = ReachCurve::step_of(recall), steps = ReachCurve::recalls.size();
     const double more_ranks =
-        kMoreRanks * std::sqrt(std::max(1.0, static_cast<double>(results) / 10));
-    PartitionWalk walk(index, query, find, deviations_for(recall));
-    std::vector<PartitionWalk::Near> left = walk.estimate_centres();
-    std::vector<uint32_t> done;
+        kMoreRanks *
+        std::sqrt(std::max(1.0, static_cast<double>(results) / 10) / std::max(share, 1e-9));
+    PartitionWalk walk(index, query, find, deviations_for(recall, results));
+    const std::vector<float> values = walk.estimate_centres();
+    // Most centres never need a place in the order. With the dot product, it is not that of values.
+    float taken = index.space().is_dot() ? HUGE_VALF : first_limit(values);
+    std::vector<Near> all, round;
+    all.reserve(8 * kFirstSorted);
+    for (uint32_t i = 0; i < values.size(); ++i) {
+        if (!(values[i] > taken)) all.emplace_back(values[i], i);
+    }
+    std::span<Near> left = all;
+    size_t sorted = 0, rank = 1;  // the first of `left`, and the rank of the very first
     // Without a bound, every entry is a candidate. In memory, a further round costs less than that.
-    const auto first_round = static_cast<size_t>(
+    auto round_max = static_cast<size_t>(
         index.is_cold() ? kFirstRound : std::min<uint64_t>(results / 16 + 1, kFirstRound));
-    for (size_t round = first_round; !left.empty();) {
-        GRAPE_TRY(walk.scan_nearest(round, left, done));
-        round = std::min(std::max(2 * round, kFirstRound), kRoundMax);
-        if (step == ReachCurve::recalls.size()) continue;
+    while (!left.empty() || taken != HUGE_VALF) {
         // If most results come from elsewhere, misses matter less.
         const bool matters = walk.candidates().hits().size() * 4 > results ||
-                             query.test != nullptr || done.size() < kFirstRound;
+                             query.test != nullptr || rank <= kFirstRound;
         const size_t now = matters ? step : step - std::min<size_t>(step, 2);
-        const double ranks_left =
-            has_rank_limit ? more_ranks * curve.ranks[now] - static_cast<double>(done.size())
-                           : kEndless;
+        const bool takes_all = rank == 1 || step == steps;
         const double bound = walk.candidates().bound();
-        const double reach_max = kMoreReach * curve.reaches[now];
-        const double far = walk.value_beyond(reach_max, bound);
-        const double sure = ranks_left < 1 ? -kEndless : walk.value_within(reach_max, bound);
-        const auto may_stay = [&](const PartitionWalk::Near& near) {
-            return !(near.first > far) | !std::isfinite(near.first + index.radius(near.second));
+        const double reach_max = takes_all ? kEndless : kMoreReach * curve.reaches[now];
+        const auto value_max = [&] {
+            return walk.value_at(
+                takes_all || share == 0
+                    ? reach_max
+                    : curve.reach_at(static_cast<double>(rank - walk.barren()) / more_ranks, now),
+                bound);
         };
-        left.resize(move_to_front(std::span(left), may_stay));
-        const auto is_sure = [sure](const PartitionWalk::Near& near) { return near.first < sure; };
-        const auto unsure =
-            left.begin() + static_cast<std::ptrdiff_t>(move_to_front(std::span(left), is_sure));
-        const auto is_left_out = [&](const PartitionWalk::Near& near) {
-            const double reach = walk.reach_of(near, bound);
-            return reach > reach_max ||
-                   (ranks_left < 1 && reach != -kEndless && !walk.is_beyond_nearest(near, bound));
-        };
-        left.erase(std::remove_if(unsure, left.end(), is_left_out), left.end());
-        if (ranks_left >= 1)
-            round = static_cast<size_t>(std::min(static_cast<double>(round), ranks_left));
+        if (sorted == 0) {
+            const auto stays = [&, most = value_max()](const Near& near) {
+                return walk.is_within(near, bound, most, reach_max);
+            };
+            if (!takes_all) left = left.first(move_to_front(left, stays));
+            if (left.empty()) {
+                all.clear();
+                for (uint32_t i = 0; i < values.size(); ++i) {
+                    if (stays({values[i], i}) && values[i] > taken) all.emplace_back(values[i], i);
+                }
+                left = all;
+                taken = HUGE_VALF;
+            }
+            sorted = std::min(std::max(2 * rank, kFirstSorted), left.size());
+            walk.sort_nearest(left, sorted);
+        }
+        for (round.clear(); sorted != 0 && round.size() < round_max;
+             --sorted, left = left.subspan(1)) {
+            if (takes_all || walk.is_within(left[0], bound, value_max(), reach_max))
+                round.push_back(left[0]);
+            ++rank;
+        }
+        if (!round.empty()) GRAPE_TRY(walk.scan_round(round));
+        round_max = std::min(std::max(2 * round_max, kFirstRound), kRoundMax);
     }
     return walk.candidates().finish();
 }
 
 // The oldest file is the largest, and gives the others a bound.
 Status search_partitions(const ListSet& partitions, const FlatQuery& query, const FindPlace& find,
-                         float recall, uint64_t results) {
+                         float recall, uint64_t results, double share) {
     for (const ListSet::Part& part : partitions.parts()) {
         const auto find_own = [&](const Estimate& entry) -> base::Result<Place> {
             return part.newer != nullptr && part.newer->test(entry.item) ? Place() : find(entry);
         };
-        GRAPE_TRY(search_partitions(*part.file, query, find_own, recall, results));
+        GRAPE_TRY(search_partitions(*part.file, query, find_own, recall, results, share));
     }
     return {};
 }

@@ -8,9 +8,9 @@
 // make it shorter. With the dot product, the reach is the cosine that a vector at the radius of the
 // partition would need to be a result. A reach of 1 finds all results in both cases.
 //
-// For a query far from all vectors, most partitions are within reach, although few matter. So a
-// search without a filter also ends at a measured rank, unless its results lie beyond the nearest
-// partition, as they do after deletions.
+// Results thin out with the rank of a partition too, so a search lets its reach fall as it goes on
+// (ReachCurve). It keeps the full reach if its results lie beyond the nearest partition, as they do
+// after deletions, or if it does not know how many rows its filter passes.
 //
 // Thread-safe if concurrent calls use different heaps and row tests.
 #pragma once
@@ -23,16 +23,18 @@ namespace grape::index::list {
 inline constexpr float kDefaultRecall = 0.98F;
 
 // Adds the nearest vectors of the index to the query's heap. The items of the entries are rows.
-// `recall` is the share to find of the wanted number of `results`.
+// `recall` is the share to find of the wanted number of `results`. `share` is that of the rows that
+// pass the query's test, or 0 if it is unknown.
 base::Status search_partitions(const ListFile& index, const FlatQuery& query, const FindPlace& find,
-                               float recall, uint64_t results);
+                               float recall, uint64_t results, double share = 0);
 // `find` must know only the vectors that are marked as partitioned.
 base::Status search_partitions(const ListSet& partitions, const FlatQuery& query,
-                               const FindPlace& find, float recall, uint64_t results);
+                               const FindPlace& find, float recall, uint64_t results,
+                               double share = 0);
 // The measured recall of such a search, without the misses of the codes.
 float measured_recall(float recall);
 // How many standard deviations an estimate may be too far away and still get an exact score.
-double deviations_for(float recall);
+double deviations_for(float recall, uint64_t results);
 
 // The state of one search.
 class PartitionWalk {
@@ -41,24 +43,39 @@ class PartitionWalk {
     using Near = std::pair<float, uint32_t>;
 
     PartitionWalk(const ListFile& index, const FlatQuery& query, FindPlace find, double deviations);
-    // Returns all partitions in their order.
-    std::vector<Near> estimate_centres();
-    // Scans up to `count` of the nearest partitions, and moves them from `left` to `done`.
-    base::Status scan_nearest(size_t count, std::vector<Near>& left, std::vector<uint32_t>& done);
+    // Returns the values of all centres.
+    std::vector<float> estimate_centres();
+    // Moves the nearest `count` to the front, in their order.
+    void sort_nearest(std::span<Near> all, size_t count);
+    // Reads these partitions together, and improves the bound.
+    base::Status scan_round(std::span<const Near> round);
     base::Status scan(const CodeList& list, uint32_t partition);
-    // `bound` is that of the candidates.
+    // Whether any partition can be left out. `bound` is that of the candidates.
+    bool can_judge(double bound) const;
     double reach_of(const Near& near, double bound);
-    // A quick test: no centre with a greater value is within this reach, unless its radius is
-    // infinite.
-    double value_beyond(double reach, double bound) const;
-    // The opposite: all centres with a lower value are within this reach.
-    double value_within(double reach, double bound) const;
-    // Whether results may be further away than the usual vector of the nearest partition would be.
-    bool is_beyond_nearest(const Near& near, double bound) const;
+    // The value of a centre at this reach, for partitions that are not beyond the nearest.
+    double value_at(double reach, double bound) const;
+    // Applies `reach_max` to partitions beyond the nearest, and `value_max` to the others.
+    bool is_within(const Near& near, double bound, double value_max, double reach_max) {
+        if (!is_beyond_nearest(near.second, bound)) return !(near.first > value_max);
+        return !(reach_of(near, bound) > reach_max);
+    }
+    // The scanned partitions that take no rank under a test: those whose first entries all fail it,
+    // and those beyond the nearest.
+    size_t barren() const { return barren_; }
     Candidates& candidates() { return candidates_; }
 
   private:
+    // Whether results may be further away than the usual vector of the nearest partition would be.
+    bool is_beyond_nearest(uint32_t partition, double bound) const {
+        const double radius = index_.radius(partition);
+        return !(bound - radius * radius <= nearest_) || radius == HUGE_VAL || is_dot_;
+    }
+
     const ListFile& index_;
+    const RowTest* const test_;
+    size_t barren_ = 0;
+    const bool is_dot_ = index_.space().is_dot();
     Candidates candidates_;
     double nearest_;  // the lowest value of a scanned centre
 };

@@ -83,6 +83,9 @@ class World {
     double recall(float wanted = kDefaultRecall, RowTest* test = nullptr, size_t results = 10) {
         size_t found = 0, all = 0;
         looked_up = 0;
+        double share = 0;
+        for (uint32_t row = 0; row < segment.length && knows_share; ++row)
+            share += test == nullptr || test->may_match(row) ? 1.0 / segment.length : 0;
         for (const std::vector<float>& values : vectors.queries) {
             std::vector<uint8_t> query(flat.dim * vector::query_element_bytes(flat.datatype));
             vector::encode_query(values, flat.datatype, flat.distance, query.data());
@@ -90,7 +93,8 @@ class World {
             const FlatQuery scan{query.data(), &exact, test};
             EXPECT_TRUE(flat_search(std::span(&segment, 1), flat, std::span(&scan, 1)).ok());
             EXPECT_TRUE(
-                search_partitions(*index, {query.data(), &top, test}, find_, wanted, results).ok());
+                search_partitions(*index, {query.data(), &top, test}, find_, wanted, results, share)
+                    .ok());
             EXPECT_EQ(top.size(), exact.size());
             const std::vector<Candidate> truth = exact.take();
             for (const Candidate& each : top.take()) found += each.key <= truth.back().key ? 1 : 0;
@@ -104,6 +108,7 @@ class World {
     SegmentView segment;
     BuildOptions options{64u << 20};
     Index index;
+    bool knows_share = true;
     size_t looked_up = 0;  // candidates of the last recall()
 
   private:
@@ -210,11 +215,39 @@ TEST(Partitions, find_results_beyond_filtered_and_deleted_vectors) {
             return first > (distance == Distance::cosine ? 0.4F : 2);
         };
         Rows few([](uint32_t row) { return row % 100 == 1; }), far(is_far);
-        EXPECT_GE(world.recall(kDefaultRecall, &few), 0.96);
-        EXPECT_GE(world.recall(kDefaultRecall, &far), 0.96);
+        for (const bool knows_share : {false, true}) {
+            world.knows_share = knows_share;
+            EXPECT_GE(world.recall(kDefaultRecall, &few), 0.96);
+            EXPECT_GE(world.recall(kDefaultRecall, &far), 0.96);
+        }
         world.delete_if(std::not_fn(is_far));
         EXPECT_GE(world.recall(), 0.96);
     }
+}
+
+TEST(Partitions, stop_at_their_weighted_rank_unless_the_share_of_a_filter_is_unknown_or_small) {
+    World world(make_vectors(graph_shape(48), 20'000, 4));
+    world.build();
+    ReachCurve curve;
+    curve.reaches.fill(1);
+    curve.ranks.fill(1);
+    world.index->set_curve(curve);
+    Rows tenth([](uint32_t row) { return row % 10 == 1; });
+    const double first_only = world.recall();
+    EXPECT_LT(first_only, 0.8);
+    EXPECT_GT(world.recall(kDefaultRecall, &tenth), first_only + 0.1);
+    world.knows_share = false;
+    EXPECT_GE(world.recall(kDefaultRecall, &tenth), 0.98);
+}
+
+TEST(ReachCurve, allows_the_reach_at_which_a_rank_has_its_weight_and_keeps_its_unit) {
+    ReachCurve curve;
+    curve.unit = 0.05F;
+    curve.ranks[2] = static_cast<float>(curve.weighted(7, 0.12));
+    EXPECT_NEAR(ReachCurve::decode(curve.encode())->reach_at(7, 2), 0.12, 1e-6);
+    EXPECT_LT(curve.reach_at(curve.ranks[2] + 1, 2), 0);
+    curve.unit = 0;
+    EXPECT_FALSE(ReachCurve::decode(curve.encode()));
 }
 
 TEST(Partitions, do_not_depend_on_threads_and_are_complete_in_slices) {
