@@ -4,12 +4,14 @@ import os
 
 import grapedb
 import numpy as np
+import pytest
 from grapedb import Field
 
 COUNT, DIM = 34_000, 256
 
 
-def test_filtered_searches_keep_their_recall_while_points_change():
+@pytest.mark.parametrize("memory", ["cached", "cold"])
+def test_filtered_searches_keep_their_recall_while_points_change(memory):
     dice = np.random.default_rng(int(os.environ["GRAPE_SEED"]))
     axes = dice.standard_normal((12, DIM), np.float32)
 
@@ -37,7 +39,7 @@ def test_filtered_searches_keep_their_recall_while_points_change():
 
     vectors, parts = np.zeros((COUNT + 2000, DIM), np.float32), np.zeros(COUNT + 2000, np.int64)
     with grapedb.open("db", background=False) as db:
-        points = db.create_collection("c", dim=DIM, distance="euclid")
+        points = db.create_collection("c", vectors={"": {"dim": DIM, "distance": "euclid", "memory": memory}})
         put(np.arange(COUNT))
         points.create_index("part", "integer")
         db.optimize()

@@ -37,12 +37,10 @@ bool has_large_graph(const dense::Sizes& sizes, const dense::Parts& parts) {
     return parts.graph && parts.graph->segment->count() / 6 >= sizes.partition_vectors_min;
 }
 
-// The number of vectors that lists are for. Without tenants, a graph on disk has none.
+// The number of vectors that lists are for.
 uint64_t vectors_for_lists(const IndexChoice& choice) {
     if (!can_partition(choice.settings)) return 0;
-    if (choice.settings.has_tenants()) return choice.vectors;
-    const bool is_cold = choice.settings.is_cold();
-    return is_cold ? 0 : choice.vectors - count_unindexed(choice.segments);
+    return choice.vectors - (choice.settings.has_tenants() ? 0 : count_unindexed(choice.segments));
 }
 
 }  // namespace

@@ -43,7 +43,7 @@ struct IndexChoice {
     bool has_only_partitions() const;
     // Whether the lists lack more than a small part of the vectors that they are for, or have a
     // file to replace. They are for all vectors if a field has the option `is_tenant` and there are
-    // `partition_vectors_min`, and otherwise for those of a graph in memory that has twice as many.
+    // `partition_vectors_min`, and otherwise for those of a graph that has twice as many.
     // With 0 percent, any change is enough.
     bool are_lists_due(uint64_t percent) const;
     // Whether the file is damaged, is for another field, or a fifth of its entries is unused.

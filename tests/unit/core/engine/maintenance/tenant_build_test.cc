@@ -213,7 +213,7 @@ TEST_F(Tenants, the_file_is_replaced_by_erasing_and_ends_with_the_option) {
     EXPECT_GT(graph_files().front(), before.back());
     index(database, false);
     database.run(R"({"optimize": {}})");
-    EXPECT_EQ(graph_files().size(), 1u);
+    EXPECT_EQ(graph_files().size(), 2u) << "the graph, and lists without tenants";
     EXPECT_FALSE(uses_index(database, R"("a")"));
 }
 
