@@ -41,6 +41,21 @@ def test_results_do_not_depend_on_the_threads(db, dice, options):
             [hit[0] for hit in page] for page in alone]
 
 
+def test_a_batch_for_ids_answers_like_its_single_searches(db, dice):
+    points = db.create_collection("indexed", dim=24)
+    points.upsert([f"p{i}" for i in range(10_000)], dice.standard_normal((10_000, 24), np.float32))
+    db.optimize()
+    assert points.explain()["search"] == "graph"
+    queries = dice.standard_normal((40, 24), np.float32)
+    queries[17] = 0  # needs a scan
+    for options in ({}, {"ef": 12}, {"score_threshold": 0.6}, {"limit": 70}):
+        singles = found(points.search(query, payload=False, **options) for query in queries)
+        assert found(points.search_many(queries, payload=False, **options)) == singles
+    queries[30, 2] = np.nan
+    with pytest.raises(grapedb.InvalidError, match=r"\[30\]"):
+        points.search_arrays(queries)
+
+
 def test_a_transaction_sees_its_own_points(db, dice):
     queries = dice.standard_normal((64, 24), np.float32)
     with db.transaction() as transaction:

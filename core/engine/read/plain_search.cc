@@ -40,25 +40,33 @@ std::optional<query::Nearest> encode_plain(const snapshot::Collection& collectio
     return out;
 }
 
+bool wants_only_ids(const request::QueryPoints& request) {
+    return request.with_payload.kind == request::WithPayload::Kind::none &&
+           request.with_vectors.kind == request::WithVectors::Kind::none;
+}
+
+reply::QueryReply ids_of(const ShardReader& reader, std::span<const query::Hit> hits) {
+    const snapshot::RowTable& rows = reader.shard().state().rows;
+    reply::QueryReply out;
+    out.points.reserve(hits.size());
+    for (const query::Hit& hit : hits) {
+        reply::ScoredPoint& each = out.points.emplace_back();
+        each.point.id = rows.id(hit.row);
+        each.point.version = rows.version(hit.row);
+        each.score = hit.score;
+    }
+    return out;
+}
+
 Result<reply::QueryReply> reply_with(const snapshot::Services& services, const ShardReader& reader,
                                      const request::QueryPoints& request,
                                      std::span<const query::Hit> hits) {
-    reply::QueryReply out;
-    const bool has_only_ids = request.with_payload.kind == request::WithPayload::Kind::none &&
-                              request.with_vectors.kind == request::WithVectors::Kind::none;
-    if (has_only_ids) {
-        const snapshot::RowTable& rows = reader.shard().state().rows;
+    if (wants_only_ids(request)) {
         GRAPE_TRY(ReplySize(services.sizes.reply_bytes_max, 1)
                       .add(hits.size() * ReplySize::bytes_of({})));
-        out.points.reserve(hits.size());
-        for (const query::Hit& hit : hits) {
-            reply::ScoredPoint& each = out.points.emplace_back();
-            each.point.id = rows.id(hit.row);
-            each.point.version = rows.version(hit.row);
-            each.score = hit.score;
-        }
-        return out;
+        return ids_of(reader, hits);
     }
+    reply::QueryReply out;
     PointList list{reader, request.with_payload, request.with_vectors, {}};
     for (const query::Hit& hit : hits) list.rows.push_back(hit.row);
     out.points.reserve(std::min<size_t>(hits.size(), 128));
@@ -84,6 +92,47 @@ std::optional<Result<reply::QueryReply>> try_plain_search(const snapshot::Servic
     const query::SearchSpace space = stage_source(services, reader->shard()).space(*number);
     GRAPE_ASSIGN(const std::vector<query::Hit> hits, query::run_nearest(space, *query));
     return reply_with(services, *reader, request, hits);
+}
+
+// A part gets its ids at once, while its rows are still in the CPU's cache. Its scans share one
+// pass.
+std::optional<Result<reply::QueryBatchReply>> try_plain_batch(
+    const snapshot::Services& services, const ReadView& view,
+    std::span<const request::QueryPoints> requests) {
+    constexpr size_t kSearchesAtOnce = 32;
+    const auto is_plain = [requests](const request::QueryPoints& each) {
+        return plain_query(each) != nullptr && wants_only_ids(each) && !each.params.exact &&
+               each.limit == requests[0].limit && each.collection == requests[0].collection &&
+               each.using_vector == requests[0].using_vector;
+    };
+    if (requests.empty() || services.memory_is_limited() ||
+        !std::ranges::all_of(requests, is_plain))
+        return std::nullopt;
+    const auto reader = ShardReader::open(services, view, requests[0].collection);
+    if (!reader.ok() || (*reader)->hides_rows()) return std::nullopt;
+    const snapshot::Collection& collection = (*reader)->collection();
+    const std::optional<uint32_t> number = collection.find_vector(requests[0].using_vector);
+    if (!number) return std::nullopt;
+    const query::SearchSpace space = stage_source(services, (*reader)->shard()).space(*number);
+    const uint64_t limit = std::min<uint64_t>(requests[0].limit, space.current());
+    if (limit * ReplySize::bytes_of({}) > services.sizes.reply_bytes_max / requests.size())
+        return std::nullopt;
+    reply::QueryBatchReply out;
+    out.results.reserve(requests.size());
+    std::vector<query::Nearest> part;
+    for (const request::QueryPoints& request : requests) {
+        std::optional<query::Nearest> query = encode_plain(collection, *number, request);
+        if (!query || (&request == requests.data() && query::way_of(space, *query).is_exact))
+            return std::nullopt;
+        part.push_back(*std::move(query));
+        if (part.size() < kSearchesAtOnce && &request != &requests.back()) continue;
+        GRAPE_TRY(view.stop.check());
+        GRAPE_ASSIGN(const auto found, query::run_nearest(space, part));
+        for (const std::vector<query::Hit>& hits : found)
+            out.results.push_back(ids_of(**reader, hits));
+        part.clear();
+    }
+    return out;
 }
 
 }  // namespace grape::engine::read

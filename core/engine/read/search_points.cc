@@ -235,6 +235,8 @@ Result<reply::QueryBatchReply> query_batch(const snapshot::Services& services, c
                                            std::span<const request::QueryPoints> requests,
                                            uint32_t threads) {
     GRAPE_TRY(check_batch_results(view, requests));
+    if (auto reply = threads <= 1 ? try_plain_batch(services, view, requests) : std::nullopt)
+        return *std::move(reply);
     SearchBatch batch(services, view, requests, threads);
     Result<reply::QueryBatchReply> out = batch.run();
     if (out.ok() || !batch.failed()) return out;
