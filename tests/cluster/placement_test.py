@@ -171,6 +171,8 @@ def centroids_spare_shards_and_keep_the_recall(folder):
         node = cluster[1]
         assert b"no collection" in node.send("PUT", "/collections/c", placed).body
         assert node.send("PUT", "/collections/typical", config | {"shard_number": 1}).result
+        bits = placed | {"vectors": {"size": DIM, "distance": "Hamming"}}
+        assert b"Hamming distance" in node.send("PUT", "/collections/c", bits).body
         assert b"need at least" in node.send("PUT", "/collections/c", placed).body
         assert node.send("PUT", "/collections/typical/points", {"points": points[:1500]}).result
         assert node.send("PUT", "/collections/c", placed).result

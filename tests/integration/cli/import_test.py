@@ -35,6 +35,12 @@ def each_type_of_npy_comes_in(folder):
         assert (params["datatype"], params["size"]) == (name, 5)
 
 
+def signed_bits_of_npy_stay_signed(folder):
+    values = [[-128, -1, 5], [127, 0, -7]]
+    grape(folder, "import", "db", "c", write_npy(folder, values, descr="|i1"), "--create", "--distance", "hamming")
+    assert vectors_of(folder) == values
+
+
 def other_types_of_npy_become_float32(folder):
     values = [[0, 127, 3], [1, 100, 5]]
     types = ("<f8", "|i1", "<i2", ">i2", "<i4", "<i8", "<u2", "<u4", "<u8", ">f4")
