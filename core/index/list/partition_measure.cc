@@ -137,18 +137,18 @@ Result<ReachCurve> measure_reach(const ListFile& index, const FindPlace& find,
     std::array<Needs, kKinds> needed;
     for (Probe& probe : probes) GRAPE_TRY(probe.finish(needed));
     ReachCurve out;
-    const auto raise = [](std::span<float> limits, std::vector<float> needs) {
+    const auto widen = [](std::span<float> limits, std::vector<float> needs) {
         for (size_t i = 0; i < limits.size(); ++i)
             limits[i] =
                 std::max(limits[i], effort_for_recall<float>(needs, ReachCurve::recalls[i]));
     };
-    for (const Needs& needs : needed) raise(out.reaches, needs.reaches);
+    for (const Needs& needs : needed) widen(out.reaches, needs.reaches);
     out.unit = std::clamp(out.reaches[ReachCurve::step_of(kDefaultRecall)] / 2, 0.01F, 1.0F);
     for (Needs& needs : needed) {
         for (size_t i = 0; i < needs.ranks.size(); ++i)
             needs.ranks[i] =
                 static_cast<float>(std::min(out.weighted(needs.ranks[i], needs.reaches[i]), 1e30));
-        raise(out.ranks, needs.ranks);
+        widen(out.ranks, needs.ranks);
     }
     return out;
 }
