@@ -156,7 +156,8 @@ def revoked_and_weaker_tokens_have_their_own_limits(folder):
     for hostile, valid in [([revoked, respelt], while_exists(2)), ([weaker, weaker], tenant("a"))]:
         with Server(tempfile.mkdtemp(dir=folder), **KEYS, **limits) as server, contextlib.ExitStack() as stack:
             server.fill()
-            wait_for_refusals([stack.enter_context(begin(server, "POST " + COUNT, each, b" " * 700_000))
+            # Only their ends exceed the client's 1 MiB. Longer bodies could reach it together, and both be refused.
+            wait_for_refusals([stack.enter_context(begin(server, "POST " + COUNT, each, b" " * 525_000))
                                for each in hostile], 1)
             assert server.send("POST", "/collections/c/points/payload", text, valid).result
 
