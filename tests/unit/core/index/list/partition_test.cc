@@ -83,8 +83,8 @@ class World {
     double recall(float wanted = kDefaultRecall, RowTest* test = nullptr, size_t results = 10) {
         size_t found = 0, all = 0;
         looked_up = 0;
-        double share = 0;
-        for (uint32_t row = 0; row < segment.length && knows_share; ++row)
+        double share = told_share.value_or(0);
+        for (uint32_t row = 0; row < segment.length && !told_share; ++row)
             share += test == nullptr || test->may_match(row) ? 1.0 / segment.length : 0;
         for (const std::vector<float>& values : vectors.queries) {
             std::vector<uint8_t> query(flat.dim * vector::query_element_bytes(flat.datatype));
@@ -108,8 +108,8 @@ class World {
     SegmentView segment;
     BuildOptions options{64u << 20};
     Index index;
-    bool knows_share = true;
-    size_t looked_up = 0;  // candidates of the last recall()
+    std::optional<double> told_share;  // instead of the true one
+    size_t looked_up = 0;              // candidates of the last recall()
 
   private:
     const std::unique_ptr<storage::BlobStore> blobs_ = storage::blobs::make_memory_blob_store();
@@ -215,8 +215,8 @@ TEST(Partitions, find_results_beyond_filtered_and_deleted_vectors) {
             return first > (distance == Distance::cosine ? 0.4F : 2);
         };
         Rows few([](uint32_t row) { return row % 100 == 1; }), far(is_far);
-        for (const bool knows_share : {false, true}) {
-            world.knows_share = knows_share;
+        for (const std::optional<double> share : {std::optional(0.0), std::optional<double>()}) {
+            world.told_share = share;
             EXPECT_GE(world.recall(kDefaultRecall, &few), 0.96);
             EXPECT_GE(world.recall(kDefaultRecall, &far), 0.96);
         }
@@ -232,12 +232,14 @@ TEST(Partitions, stop_at_their_weighted_rank_unless_the_share_of_a_filter_is_unk
     curve.reaches.fill(1);
     curve.ranks.fill(1);
     world.index->set_curve(curve);
-    Rows tenth([](uint32_t row) { return row % 10 == 1; });
-    const double first_only = world.recall();
-    EXPECT_LT(first_only, 0.8);
-    EXPECT_GT(world.recall(kDefaultRecall, &tenth), first_only + 0.1);
-    world.knows_share = false;
-    EXPECT_GE(world.recall(kDefaultRecall, &tenth), 0.98);
+    Rows half([](uint32_t row) { return row % 2 == 1; });
+    EXPECT_LT(world.recall(), 0.8);
+    world.told_share = 1;
+    const double first_only = world.recall(kDefaultRecall, &half);
+    world.told_share = 0.01;
+    EXPECT_GT(world.recall(kDefaultRecall, &half), first_only + 0.05);
+    world.told_share = 0;
+    EXPECT_GE(world.recall(kDefaultRecall, &half), 0.98);
 }
 
 TEST(ReachCurve, allows_the_reach_at_which_a_rank_has_its_weight_and_keeps_its_unit) {
