@@ -61,7 +61,8 @@ std::optional<ReachCurve> ReachCurve::decode(std::string_view bytes) {
             if (!(number >= 0)) in.fail();
         }
     }
-    out.unit = read_float(in);
+    // A curve without a unit has plain ranks, and so does one with a huge unit.
+    out.unit = in.done() ? 1e6F : read_float(in);
     return in.done() && std::isfinite(out.unit) && out.unit > 0 ? std::optional(out) : std::nullopt;
 }
 

@@ -248,6 +248,8 @@ TEST(ReachCurve, allows_the_reach_at_which_a_rank_has_its_weight_and_keeps_its_u
     curve.ranks[2] = static_cast<float>(curve.weighted(7, 0.12));
     EXPECT_NEAR(ReachCurve::decode(curve.encode())->reach_at(7, 2), 0.12, 1e-6);
     EXPECT_LT(curve.reach_at(curve.ranks[2] + 1, 2), 0);
+    EXPECT_NEAR(ReachCurve::decode(curve.encode().substr(0, 40)).value().weighted(7, 0.12), 7,
+                1e-4);
     curve.unit = 0;
     EXPECT_FALSE(ReachCurve::decode(curve.encode()));
 }
