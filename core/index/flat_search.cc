@@ -60,8 +60,8 @@ Status search_segment(const SegmentView& segment, uint32_t first, uint32_t end, 
 
 }  // namespace
 
-// One line of each in turn: the CPU then continues all of them by itself, also beyond the limit.
-// The first-level cache may be too small for them.
+// Fetches one cache line of each vector in turn, because the CPU then reads ahead in all of them,
+// also beyond kBytesMax. They go to the second-level cache; the first may be too small.
 void prefetch_vectors(std::span<const uint8_t* const> vectors, size_t bytes) {
     constexpr size_t kBytesMax = 1536, kLine = 64;
     for (size_t at = 0; at < std::min(bytes, kBytesMax); at += kLine) {

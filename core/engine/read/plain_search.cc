@@ -94,8 +94,8 @@ std::optional<Result<reply::QueryReply>> try_plain_search(const snapshot::Servic
     return reply_with(services, *reader, request, hits);
 }
 
-// A part gets its ids at once, while its rows are still in the CPU's cache. Its scans share one
-// pass.
+// Runs the searches in parts, and reads the ids of each part while its rows are still in the CPU's
+// cache. The searches of a part that need a scan share one.
 std::optional<Result<reply::QueryBatchReply>> try_plain_batch(
     const snapshot::Services& services, const ReadView& view,
     std::span<const request::QueryPoints> requests) {

@@ -103,7 +103,7 @@ std::vector<uint8_t> make_group(const Space& space, const float* centre, const C
 }
 
 // Each point pulls its nearest centre towards it, whatever group that is in (Sculley, "Web-scale
-// k-means clustering", 2010). Searches then scan about a sixth less.
+// k-means clustering", 2010). Searches then need fewer partitions.
 Status Trainer::refine(uint32_t sample_size, size_t at_once, Centres& centres) {
     constexpr uint32_t kBatches = 6;
     constexpr size_t kGroupsMax = 4;

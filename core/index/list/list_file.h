@@ -32,9 +32,9 @@ struct ListFacts {
     float crowding = 0;          // ListFile::crowding() at that time
 };
 
-// How far searches must reach (partition_search.h) to find a share of the ten nearest vectors. As
-// many lie in the partitions whose *weighted rank* is at most that in `ranks`. For multi-vectors,
-// see token_search.h.
+// Two limits for each recall, either of which lets a search (partition_search.h) find that share of
+// the ten nearest vectors: a reach, and a *weighted rank*, which grows with both the rank and the
+// reach of a partition. For multi-vectors, see token_search.h.
 struct ReachCurve {
     static constexpr std::array<float, 5> recalls = {0.9F, 0.95F, 0.98F, 0.99F, 0.995F};
     std::array<float, recalls.size()> reaches{}, ranks{};
