@@ -45,7 +45,7 @@ class TopK {
     // Whether offer() would keep the candidate.
     bool takes(Candidate candidate) const {
         return k_ != 0 && candidate.key <= bound_ &&
-               (heap_.size() < k_ || before(candidate, heap_.front()));
+               (heap_.size() < k_ || before(candidate, worst()));
     }
     size_t wanted() const { return k_; }
     size_t size() const { return heap_.size(); }
@@ -58,9 +58,14 @@ class TopK {
         if (a.key != b.key) return a.key < b.key;
         return order_->before(a.row, b.row);
     }
+    const Candidate& worst() const { return is_sorted_ ? heap_.back() : heap_.front(); }
+
     size_t k_;
     const RowOrder* order_;
     float bound_ = std::numeric_limits<float>::max();
+    // Indexes offer candidates nearly in their order. As long as they do, `heap_` is sorted
+    // instead, nearest first.
+    bool is_sorted_ = true;
     std::vector<Candidate> heap_;  // the worst candidate is on top
 };
 

@@ -88,5 +88,28 @@ TEST(TopK, agrees_with_sorting) {
     }
 }
 
+TEST(TopK, agrees_with_sorting_if_candidates_come_nearly_in_their_order) {
+    for (uint64_t seed = 1; seed <= 500; ++seed) {
+        SCOPED_TRACE(seed);
+        std::mt19937_64 random(seed);
+        const RowNumbers order;
+        const size_t k = 1 + random() % 120, spread = 1 + random() % 60;
+        TopK top(k, order);
+        for (int use = 0; use < 2; ++use) {
+            Pairs all;
+            for (uint32_t row = 0; row < 100; ++row) {
+                const Candidate next{static_cast<float>(row + random() % spread), row};
+                const std::pair pair(next.key, row);
+                const auto place = all.insert(std::ranges::upper_bound(all, pair), pair);
+                ASSERT_EQ(top.takes(next), static_cast<size_t>(place - all.begin()) < k);
+                top.offer(next);
+                if (all.size() > k) all.pop_back();
+            }
+            ASSERT_EQ(taken(top), all);
+            if (k <= 100) break;  // the bound stays
+        }
+    }
+}
+
 }  // namespace
 }  // namespace grape::index
