@@ -99,7 +99,7 @@ std::optional<Result<reply::QueryReply>> try_plain_search(const snapshot::Servic
 std::optional<Result<reply::QueryBatchReply>> try_plain_batch(
     const snapshot::Services& services, const ReadView& view,
     std::span<const request::QueryPoints> requests) {
-    constexpr size_t kSearchesAtOnce = 32;
+    constexpr size_t kSearchesAtOnce = 8;
     const auto is_plain = [requests](const request::QueryPoints& each) {
         return plain_query(each) != nullptr && wants_only_ids(each) && !each.params.exact &&
                each.limit == requests[0].limit && each.collection == requests[0].collection &&

@@ -102,7 +102,8 @@ struct MayAnswer {
     Selection& selection;
 
     bool operator()(uint32_t node) const {
-        return segment.has_copies() ? selection.first_of(node) != kNoNode : selection.has(node);
+        return segment.shares_vector(node) ? selection.first_of(node) != kNoNode
+                                           : selection.has(node);
     }
     void prepare(uint32_t node) const { segment.prefetch_row(node); }
 };
@@ -246,7 +247,7 @@ Status score_piece(const GraphSegment& segment, const GraphQuery& query,
         const float key = keys[i];
         if (key > query.top->bound()) continue;
         GRAPE_TRY(offer(query, {key, piece[i].row}, reply));
-        if (segment.has_copies())
+        if (segment.shares_vector(piece[i].node))
             GRAPE_TRY(offer_copies(segment, query, piece[i].node, key, reply));
     }
     return {};
@@ -261,7 +262,7 @@ Status score_candidates(const GraphSegment& segment, const GraphQuery& query, co
     scratch.keys.clear();
     Selection selection(segment, query);
     scratch.beam.pool.each_answer([&](uint32_t distance, uint32_t node) {
-        if (segment.has_copies()) node = selection.first_of(node);
+        if (segment.shares_vector(node)) node = selection.first_of(node);
         if (node == kNoNode) return true;
         scratch.candidates.push_back({node, 0});
         scratch.distances.push_back(distance);

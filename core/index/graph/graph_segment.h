@@ -62,6 +62,10 @@ class GraphSegment {
     uint32_t zero_nodes() const { return zero_nodes_; }
     uint32_t linked_nodes() const { return block_shape_.count; }
     bool has_copies() const { return !originals_.empty(); }
+    // Whether a node is a copy, or has any.
+    bool shares_vector(uint32_t node) const {
+        return has_copies() && (node >= is_original_.size() || is_original_[node]);
+    }
     // The copies of a linked node are the nodes [first, second).
     std::pair<uint32_t, uint32_t> copies_of(uint32_t node) const;
     // The linked node with the same vector; kNoNode for a zero node.

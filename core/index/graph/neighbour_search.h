@@ -70,7 +70,8 @@ class NeighbourSearch {
     // meanwhile. The neighbours of the current one have to wait for one more step.
     bool expand_all(uint64_t* visits, uint64_t visits_max) {
         uint32_t node = choose();
-        while (node != kNoNode && ++*visits <= visits_max && !query_.stop.is_requested()) {
+        while (node != kNoNode && ++*visits <= visits_max &&
+               (*visits % 8 != 0 || !query_.stop.is_requested())) {
             const uint32_t next = choose();
             if (!expand(node, next)) return false;
             if constexpr (requires { may_answer_.prepare(node); }) {

@@ -45,8 +45,13 @@ Status read_vector(const fb::DenseVector* in, const Place& place, VectorData& ou
     if (in->data() != nullptr) {
         GRAPE_TRY(read_bytes(*in, place.at, out));
     } else {
-        GRAPE_ASSIGN(out, vector_of_blob(place.context.blobs, in->blob()->blob(), in->blob()->row(),
-                                         in->vectors(), place.at.text()));
+        const auto find = [&](std::string_view field) {
+            return vector_of_blob(place.context.blobs, in->blob()->blob(), in->blob()->row(),
+                                  in->vectors(), field);
+        };
+        // Only an error needs the text of the path, which takes longer than all else here.
+        auto found = find("");
+        GRAPE_ASSIGN(out, found.ok() ? std::move(found) : find(place.at.text()));
     }
     return check_multi(out.vectors, out.dim, place.at);
 }
