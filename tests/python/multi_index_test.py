@@ -1,6 +1,8 @@
 """Tests the index of multi-vectors against exact searches."""
 
+import pathlib
 import tempfile
+import time
 
 import grapedb
 import numpy as np
@@ -63,6 +65,38 @@ def test_searches_find_the_best_while_points_change():
                 assert points.info()["indexed_vectors_count"] == 2900
                 assert share_of_exact(points, queries) >= 0.95
                 assert db.request({"verify": {}})["problems"] == []
+
+
+def test_new_points_get_a_file_of_their_own_and_are_found_with_the_old_ones():
+    def files():
+        return {path.name for path in pathlib.Path("db").rglob("*.graph")}
+
+    def turned(points):
+        return [np.roll(tokens, 1, axis=1) for tokens in points]
+
+    def check(points):
+        assert method(db) == "partitions"
+        for queries in (texts(2, 30, 2, 8), turned(texts(2, 30, 2, 8))):
+            assert share_of_exact(points, queries) >= 0.95
+        assert db.verify()["problems"] == []
+
+    with grapedb.open("db") as db:
+        points = create(db)
+        points.upsert(list(range(15_000)), texts(1, 15_000, 8, 14))
+        db.optimize()
+        old = files()
+        points.search(texts(2, 1, 3, 3)[0])
+        # Half of them have words that no old point has, and some replace old points.
+        points.upsert(list(range(14_700, 16_400)), texts(3, 850, 8, 14) + turned(texts(4, 850, 8, 14)))
+        end = time.monotonic() + 120
+        while points.info()["indexed_vectors_count"] != 16_400:
+            assert time.monotonic() < end
+            time.sleep(0.05)
+        assert old < files()
+        check(points)
+    with grapedb.open("db", background=False) as db:
+        assert db.collection("c").info()["indexed_vectors_count"] == 16_400
+        check(db.collection("c"))
 
 
 def test_a_search_reads_a_small_part_of_the_points():

@@ -56,8 +56,7 @@ base::Result<std::vector<list::ListSet::Part>> IndexLoad::open_lists(IndexRole r
         const auto curve = list::ReachCurve::decode(record.recall);
         if (file.facts().version != record.checkpoint || record.checkpoint > stored.version ||
             file.is_packed() != (role == IndexRole::lists) ||
-            file.is_packed() == curve.has_value() || file.is_multi() == settings.is_dense() ||
-            (file.is_multi() && !out.empty()))
+            file.is_packed() == curve.has_value() || file.is_multi() == settings.is_dense())
             return file.damaged("they do not match their record");
         if (curve) file.set_curve(*curve);
         out.push_back({*opened, record.segment_id});

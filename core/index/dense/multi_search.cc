@@ -57,12 +57,14 @@ base::Result<bool> search_multi(Source& source, const Query& query, TopK& top) {
     if (!query.effort.exact) note_search(source);
     const uint32_t effort = effort_of(source, query).effort;
     if (effort == 0) return false;
-    const list::ListFile& index = *source.vectors.parts().partitions.parts().front().file;
+    const list::ListSet& partitions = source.vectors.parts().partitions;
+    std::vector<const list::ListFile*> files;
+    for (const list::ListSet::Part& part : partitions.parts()) files.push_back(part.file.get());
     TopK found = top;
     const base::Result<bool> is_complete = list::search_tokens(
-        index, {query.vector, &found, query.limit, query.filter, source.rows.stop()},
+        files, {query.vector, &found, query.limit, query.filter, source.rows.stop()},
         places_in(source, true), effort);
-    if (!is_complete.ok() && !index.is_damaged()) return is_complete.status();
+    if (!is_complete.ok() && !partitions.is_damaged()) return is_complete.status();
     source.has_met_damage |= !is_complete.ok();
     if (!is_complete.ok() || !*is_complete) return false;
     top = std::move(found);

@@ -53,7 +53,8 @@ Result<std::optional<float>> recall_with(const ListFile& index, const FindPlace&
         };
         TopK top(kTokenResults, order);
         GRAPE_ASSIGN(const bool is_complete,
-                     search_tokens(index, {probe.tokens, &top, kTokenResults}, find_other, effort));
+                     search_tokens(std::array{&index}, {probe.tokens, &top, kTokenResults},
+                                   find_other, effort));
         scans += is_complete ? 0 : 1;
         meter.add((is_complete ? top : probe.exact).unordered(), probe.exact.size(),
                   probe.exact.bound());

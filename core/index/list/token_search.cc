@@ -133,46 +133,50 @@ class Gains {
 
 class TokenSearch {
   public:
-    TokenSearch(const ListFile& index, const TokenQuery& query, const FindPlace& find)
-        : index_(index),
+    TokenSearch(std::span<const ListFile* const> files, const TokenQuery& query,
+                const FindPlace& find)
+        : files_(files),
           query_(query),
           find_(find),
-          max_sim_(index.space().shape(), query.stop),
-          scanner_(index.space(), index.space().shape().distance != vector::Distance::euclid) {}
+          max_sim_(index_.space().shape(), query.stop),
+          scanner_(index_.space(), index_.space().shape().distance != vector::Distance::euclid) {}
 
     Result<bool> run(EffortStep step);
 
   private:
-    void find_centres(size_t count);
+    void find_centres(const ListFile& file, size_t count);
+    float choose_partitions(size_t probes);
     Status add_gains(const TokenGroup& group, uint32_t token, size_t probes, Gains& gains);
     Status score(uint32_t row);
     bool is_done(uint32_t patience) const;
 
-    const ListFile& index_;
+    const std::span<const ListFile* const> files_;
+    const ListFile& index_ = *files_.front();
     const TokenQuery& query_;
     const FindPlace& find_;
     MaxSim max_sim_;
     ListScanner scanner_;
     std::vector<std::pair<double, uint32_t>> groups_;
     std::vector<Estimate> centres_, entries_;
+    std::vector<std::pair<const ListFile*, uint32_t>> chosen_;  // partitions
     uint64_t scored_ = 0;
     std::vector<uint64_t> hits_;  // `scored_` whenever the heap took a row
 };
 
 // Leaves the nearest centres in `centres_`, in their order. The nearest groups give a bound first.
-void TokenSearch::find_centres(size_t count) {
+void TokenSearch::find_centres(const ListFile& file, size_t count) {
     constexpr double kNoBound = std::numeric_limits<double>::infinity();
     const auto order = [](const Estimate& each) { return std::pair(each.likely, each.item); };
     groups_.clear();
-    for (uint32_t i = 0; i < index_.centres().size(); ++i) {
-        const double value = scanner_.scan(index_.centres()[i], 0, -kNoBound, 0, centres_);
+    for (uint32_t i = 0; i < file.centres().size(); ++i) {
+        const double value = scanner_.scan(file.centres()[i], 0, -kNoBound, 0, centres_);
         groups_.emplace_back(value, i);
     }
     std::ranges::sort(groups_);
     centres_.clear();
     double bound = kNoBound;
     for (const auto& [value, group] : groups_) {
-        scanner_.scan(index_.centres()[group], 0, bound, 0, centres_);
+        scanner_.scan(file.centres()[group], 0, bound, 0, centres_);
         if (centres_.size() < 2 * count) continue;
         const auto last = centres_.begin() + static_cast<std::ptrdiff_t>(count - 1);
         std::ranges::nth_element(centres_, last, {}, order);
@@ -184,18 +188,38 @@ void TokenSearch::find_centres(size_t count) {
     centres_.resize(std::min(count, centres_.size()));
 }
 
+// Fills `chosen_`, and returns the value below which entries gain. A smaller file has coarser
+// partitions, so it gets more than its share of the probes, and all of them if it is near.
+float TokenSearch::choose_partitions(size_t probes) {
+    float cutoff = HUGE_VALF, last = HUGE_VALF;
+    chosen_.clear();
+    for (const ListFile* const file : files_) {
+        find_centres(*file, std::min<size_t>(probes, file->partitions()));
+        cutoff =
+            std::min(cutoff, centres_[std::min(probes / kCutoffPart, centres_.size() - 1)].likely);
+        const double least =
+            static_cast<double>(probes) *
+            std::sqrt(file->partitions() / static_cast<double>(index_.partitions()));
+        for (size_t i = 0; i < centres_.size(); ++i) {
+            if (static_cast<double>(i) >= least && centres_[i].likely > last) break;
+            file->announce(centres_[i].item);
+            chosen_.emplace_back(file, centres_[i].item);
+        }
+        if (file == &index_) last = centres_.back().likely;
+    }
+    return cutoff;
+}
+
 Status TokenSearch::add_gains(const TokenGroup& group, uint32_t token, size_t probes,
                               Gains& gains) {
     GRAPE_TRY(query_.stop.check());
     scanner_.point().values = group.sum;
     for (float& value : scanner_.point().values) value /= group.count;
     scanner_.start();
-    find_centres(std::min<size_t>(probes, index_.partitions()));
-    const float cutoff = centres_[std::min(probes / kCutoffPart, centres_.size() - 1)].likely;
-    for (const Estimate& centre : centres_) index_.announce(centre.item);
-    for (const Estimate& centre : centres_) {
+    const float cutoff = choose_partitions(probes);
+    for (const auto& [file, partition] : chosen_) {
         ListFile::Held held;
-        GRAPE_ASSIGN(const CodeList list, index_.read(centre.item, held));
+        GRAPE_ASSIGN(const CodeList list, file->read(partition, held));
         entries_.clear();
         scanner_.scan(list, 0, cutoff, 0, entries_);
         for (const Estimate& entry : entries_) {
@@ -237,7 +261,8 @@ bool TokenSearch::is_done(uint32_t patience) const {
 Result<bool> TokenSearch::run(EffortStep step) {
     constexpr double kScoredPerResult =
         16;  // times the patience, before more partitions are scanned
-    const uint64_t rows = index_.rows();
+    uint64_t rows = 0;
+    for (const ListFile* const file : files_) rows += file->rows();
     const uint64_t matching = query_.test ? std::min(rows, query_.test->count_max()) : rows;
     // Results that are many, or pass a filter, lie further away.
     const double depth = std::sqrt(std::max(1.0, static_cast<double>(query_.results) / 10) *
@@ -284,10 +309,10 @@ TokenEffort effort_for(const ListFile& index, float recall) {
     return {static_cast<uint32_t>(curve.ranks[step]), curve.recalls[step]};
 }
 
-Result<bool> search_tokens(const ListFile& index, const TokenQuery& query, const FindPlace& find,
-                           uint32_t effort) {
-    GRAPE_DCHECK(index.is_multi() && effort >= 1 && effort <= kEffortMax);
-    return TokenSearch(index, query, find).run(kEffortSteps[effort - 1]);
+Result<bool> search_tokens(std::span<const ListFile* const> files, const TokenQuery& query,
+                           const FindPlace& find, uint32_t effort) {
+    GRAPE_DCHECK(files.front()->is_multi() && effort >= 1 && effort <= kEffortMax);
+    return TokenSearch(files, query, find).run(kEffortSteps[effort - 1]);
 }
 
 }  // namespace grape::index::list

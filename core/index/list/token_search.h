@@ -1,4 +1,4 @@
-// Searches a ListFile of multi-vectors (Scheerer et al., "WARP", 2025). Each token of the
+// Searches the partitions of multi-vectors (Scheerer et al., "WARP", 2025). Each token of the
 // query scans its nearest partitions; tokens that lie close together do so as one. A row *gains* by
 // how much its best entry there is nearer than the centres that follow. The rows with the highest
 // sums of gains get exact scores.
@@ -34,9 +34,9 @@ struct TokenEffort {
 };
 TokenEffort effort_for(const ListFile& index, float recall);
 
-// Adds the best rows of the index to the query's heap. Returns false if it has given up, because a
-// scan is hardly slower. The heap then has only some of them.
-base::Result<bool> search_tokens(const ListFile& index, const TokenQuery& query,
+// Adds the best rows of the files, the largest first, to the query's heap. Returns false if it has
+// given up, because a scan is hardly slower. The heap then has only some of them.
+base::Result<bool> search_tokens(std::span<const ListFile* const> files, const TokenQuery& query,
                                  const FindPlace& find, uint32_t effort);
 
 }  // namespace grape::index::list

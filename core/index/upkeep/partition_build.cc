@@ -60,11 +60,10 @@ class PartitionBuild {
 };
 
 // Each file adds to the time of a search, and copying entries is far cheaper than making them. So
-// only a far larger file stays. Searches of multi-vectors need all entries in one.
+// only a far larger file stays.
 size_t PartitionBuild::count_staying() const {
     constexpr uint64_t kTimesLarger = 8;
-    if (erases_ || ends_graph_ || !vector_.settings.is_dense() || choice_.are_partitions_worn())
-        return 0;
+    if (erases_ || ends_graph_ || choice_.are_partitions_worn()) return 0;
     uint64_t added = 0;
     for (const SegmentView& segment : choice_.segments.all)
         added += segment.data->in_file() ? segment.uncovered() : 0;
