@@ -176,6 +176,7 @@ Status ListFile::read_directory(uint64_t end, uint32_t groups, uint32_t cells) {
             const uint64_t size = of_cells.le<uint32_t>();
             entries += size;
             cells_.push_back({static_cast<uint32_t>(entries), number, read_float(of_cells)});
+            has_endless_radius_ |= std::isinf(cells_.back().radius);
             if (entries >= UINT32_MAX || !(cells_.back().radius >= 0))
                 return damaged("a cell is malformed");
             if (!is_packed()) offsets_.push_back(rows_at_);

@@ -143,6 +143,7 @@ class ListFile {
     // For partitions, whose centres stay in memory:
     uint32_t partitions() const { return static_cast<uint32_t>(cells_.size()); }
     float radius(uint32_t partition) const { return cells_[partition].radius; }
+    bool has_endless_radius() const { return has_endless_radius_; }
     std::span<const CodeList> centres() const { return centres_; }  // by group
     base::Result<CodeList> read(uint32_t partition, Held& held) const;
     void announce(uint32_t partition) const;
@@ -186,6 +187,7 @@ class ListFile {
     std::vector<Held> centre_bytes_;
     std::vector<CodeList> centres_;
     ReachCurve curve_;
+    bool has_endless_radius_ = false;
     mutable std::atomic<bool> is_damaged_{false};
 };
 

@@ -17,38 +17,36 @@ constexpr double kNoValue = -std::numeric_limits<double>::infinity();
 constexpr uint32_t kKernelZero = 1u << 27;
 constexpr double kKernelRange = 1u << 26;
 
-// How much the product of a vector with the levels of an entry is rarely off, from the error of the
-// code and from rounding the vector to `step`. The first can never exceed length * spread.
-double product_margin(const CodeList& list, double length, double step, double deviations) {
-    const double dim = list.layout().dim;
-    const double levels = (list.layout().bits == 2 ? 1.1 : 0.5) * std::sqrt(dim);
-    const double of_code = length * list.header().spread *
-                           std::min(1.0, deviations / std::sqrt(std::max(dim - 1, 1.0)));
-    const double of_step = deviations * step * levels / std::sqrt(12);
-    return std::sqrt(of_code * of_code + of_step * of_step) + 0x1p-10 * length * levels;
-}
+class Blocks {
+  public:
+    Blocks(const CodeList& list, base::Bytes expected) : list_(list), expected_(expected) {}
 
-// The block that begins with an entry, which may be made in `room`, and the one to prefetch.
-std::pair<const uint8_t*, const uint8_t*> block_and_next(const CodeList& list, uint32_t first,
-                                                         base::Bytes expected,
-                                                         graph::AlignedBytes& room) {
-    if (!list.has_blocks()) {
-        list.make_block(first, room);
-        return {room.data(), room.data()};
+    // The block that begins with an entry, which may be made in `room`, and the one to prefetch.
+    [[gnu::always_inline]] std::pair<const uint8_t*, const uint8_t*> with_next(
+        uint32_t first, graph::AlignedBytes& room) const {
+        if (data_ == nullptr) {
+            list_.make_block(first, room);
+            return {room.data(), room.data()};
+        }
+        const size_t at = first / kBlockEntries * bytes_, later = at + 2 * bytes_;
+        const uint8_t* const ahead = later < end_ ? data_ + later
+                                     : later - end_ + bytes_ <= expected_.size()
+                                         ? &expected_[later - end_]
+                                         : data_ + at;
+        // The kernel prefetches only the codes of a block, not its numbers and items.
+        for (size_t line = size_t{8} * kBlockEntries; line != 0;
+             line -= vector::codes::kCodeLineBytes)
+            __builtin_prefetch(ahead + bytes_ - line);
+        return {data_ + at, ahead};
     }
-    const size_t block_bytes = list.layout().block_bytes();
-    const bool is_last = first + kBlockEntries >= list.count();
-    const bool ends =
-        first + 2 * kBlockEntries >= list.count() && expected.size() >= 2 * block_bytes;
-    const uint8_t* const ahead =
-        ends ? &expected[is_last ? block_bytes : 0]
-             : list.block(std::min(first + 2 * kBlockEntries, list.count() - 1));
-    // The kernel prefetches only the codes of a block, not its numbers and items.
-    const uint8_t* const numbers = ahead + list.layout().code_bytes() * kBlockEntries;
-    for (size_t at = 0; at < size_t{8} * kBlockEntries; at += vector::codes::kCodeLineBytes)
-        __builtin_prefetch(numbers + at);
-    return {list.block(first), ahead};
-}
+
+  private:
+    const CodeList& list_;
+    const base::Bytes expected_;
+    const uint8_t* const data_ = list_.has_blocks() ? list_.block(0) : nullptr;
+    const size_t bytes_ = list_.layout().block_bytes();
+    const size_t end_ = (list_.count() + size_t{kBlockEntries} - 1) / kBlockEntries * bytes_;
+};
 
 // Converts the numbers of the kernel.
 struct ValueScale {
@@ -63,7 +61,22 @@ struct ValueScale {
 }  // namespace
 
 ListScanner::ListScanner(const Space& space, bool by_product)
-    : space_(space), by_product_(by_product), rest_(space.dim()) {}
+    : space_(space),
+      by_product_(by_product),
+      root_of_dim_(std::sqrt(space.dim())),
+      per_root_(1 / std::sqrt(std::max(space.dim() - 1.0, 1.0))),
+      rest_(space.dim()) {}
+
+// How much the product of a vector with the levels of an entry is rarely off, from the error of the
+// code and from rounding the vector to `step`. The first can never exceed length * spread.
+double ListScanner::product_margin(const CodeList& list, double length, double step,
+                                   double deviations) const {
+    constexpr double kRoundingError = 0.288675;  // in steps
+    const double levels = (list.layout().bits == 2 ? 1.1 : 0.5) * root_of_dim_;
+    const double of_code = length * list.header().spread * std::min(1.0, deviations * per_root_);
+    const double of_step = deviations * step * levels * kRoundingError;
+    return std::sqrt(of_code * of_code + of_step * of_step) + 0x1p-10 * length * levels;
+}
 
 void ListScanner::start() {
     length_ = std::sqrt(double{space_.product(point_.values.data(), point_.values.data())});
@@ -127,8 +140,8 @@ double ListScanner::estimate(const CodeList& list, double bound, double deviatio
     }
     const double radius = header.radius, unit = header.unit;
     const double extent = 2 * length * radius + (by_product_ ? 0 : radius * radius);
-    const double scale = kKernelRange / std::max(extent, 1e-36);
-    slack += 0x1p-15 * length * radius + 0x1p-18 * extent + 1 / scale;
+    const double per_unit = std::max(extent, 1e-36) / kKernelRange, scale = 1 / per_unit;
+    slack += 0x1p-15 * length * radius + 0x1p-18 * extent + per_unit;
     const double limit = kKernelZero + (bound - centre + slack) * scale + 1;
     if (limit < 1) return centre;
 
@@ -149,11 +162,12 @@ double ListScanner::estimate(const CodeList& list, double bound, double deviatio
 
     const auto kernel = vector::codes::neighbour_distances(list.layout().bits);
     const auto below = static_cast<uint32_t>(std::min<double>(limit, INT32_MAX));
-    const ValueScale to_value{centre - slack, 1 / scale, static_cast<float>(slack),
+    const ValueScale to_value{centre - slack, per_unit, static_cast<float>(slack),
                               static_cast<float>(std::min(2 * margin, 1e38))};
     uint32_t numbers[kBlockEntries];
+    const Blocks blocks(list, expected);
     for (uint32_t first = 0; first < list.count(); first += kBlockEntries) {
-        const auto [block, ahead] = block_and_next(list, first, expected, block_);
+        const auto [block, ahead] = blocks.with_next(first, block_);
         const uint32_t near =
             kernel(frame.tables.data(), block, ahead, kKernelZero, below, numbers);
         if (near != 0) add(first, near & entries_from(first), numbers, to_value);

@@ -49,6 +49,8 @@ class ListScanner {
                   Frame* frame = nullptr);
 
   private:
+    double product_margin(const CodeList& list, double length, double step,
+                          double deviations) const;
     void make_tables(const float* from, Frame& frame);
     template <typename Add>
     double estimate(const CodeList& list, double bound, double deviations, Frame* given, Add add);
@@ -56,6 +58,7 @@ class ListScanner {
     const Space& space_;
     const vector::codes::SearchKernels& kernels_ = vector::codes::search_kernels();
     const bool by_product_;
+    const double root_of_dim_, per_root_;  // the second is for one dimension less
     Point point_;
     double length_ = 0;
     std::vector<float> rest_;  // the point minus the last centre

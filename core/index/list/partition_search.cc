@@ -11,6 +11,7 @@ namespace {
 
 using base::Status;
 
+constexpr float kRecallMin = 0.8F;
 constexpr double kEndless = std::numeric_limits<double>::infinity();
 // Each round reads its partitions together, and improves the bound for the next one.
 constexpr size_t kFirstRound = 4, kRoundMax = 32, kFirstSorted = 16;
@@ -24,6 +25,33 @@ float first_limit(std::span<const float> values) {
             least[i] = values[i] < least[i] ? values[i] : least[i];
     }
     return std::ranges::max(least);
+}
+
+// A search for less than the lowest measured recall gives up ranks in proportion to its misses.
+double share_of_ranks(float recall) {
+    return std::min(1.0, (1.0 - ReachCurve::recalls[0]) /
+                             (1.0 - std::clamp(recall, kRecallMin, ReachCurve::recalls[0])));
+}
+
+// Estimates of centres are floats, so the limit allows for their rounding.
+double value_after(double start, double reach, double bound) {
+    if (reach == kEndless) return kEndless;
+    const double distance =
+        2 * reach * std::sqrt(std::max(bound, 1e-36)) + std::sqrt(std::max(start, 1e-36));
+    return reach < 0 ? std::numeric_limits<float>::lowest() : distance * distance * (1 + 1e-6);
+}
+
+// Returns the centres whose values pass the test, without a branch for each.
+template <typename Test>
+std::vector<PartitionWalk::Near> centres_if(std::span<const float> values, Test test) {
+    std::vector<PartitionWalk::Near> out(values.size());
+    size_t size = 0;
+    for (uint32_t i = 0; i < values.size(); ++i) {
+        out[size] = {values[i], i};
+        size += test(values[i]) ? 1U : 0U;
+    }
+    out.resize(size);
+    return out;
 }
 
 }  // namespace
@@ -102,15 +130,17 @@ double PartitionWalk::reach_of(const Near& near, double bound) {
            (2 * root(bound));
 }
 
-// Estimates of centres are floats, so the limit allows for their rounding.
 double PartitionWalk::value_at(double reach, double bound) const {
-    if (!can_judge(bound) || reach == kEndless) return kEndless;
-    const double distance =
-        2 * reach * std::sqrt(std::max(bound, 1e-36)) + std::sqrt(std::max(nearest_, 1e-36));
-    return reach < 0 ? std::numeric_limits<float>::lowest() : distance * distance * (1 + 1e-6);
+    return can_judge(bound) ? value_after(nearest_, reach, bound) : kEndless;
+}
+
+double PartitionWalk::any_value_at(double reach, double bound) const {
+    if (!can_judge(bound) || is_dot_ || index_.has_endless_radius()) return kEndless;
+    return value_after(std::max(nearest_, bound), reach, bound);
 }
 
 float measured_recall(float recall) {
+    if (recall < ReachCurve::recalls[0]) return std::max(recall, kRecallMin);
     const size_t step = ReachCurve::step_of(recall);
     return step < ReachCurve::recalls.size() ? ReachCurve::recalls[step] : 1;
 }
@@ -130,17 +160,14 @@ Status search_partitions(const ListFile& index, const FlatQuery& query, const Fi
     const ReachCurve& curve = index.curve();
     const size_t step = ReachCurve::step_of(recall), steps = ReachCurve::recalls.size();
     const double more_ranks =
-        kMoreRanks *
+        kMoreRanks * share_of_ranks(recall) *
         std::sqrt(std::max(1.0, static_cast<double>(results) / 10) / std::max(share, 1e-9));
     PartitionWalk walk(index, query, find, deviations_for(recall, results));
     const std::vector<float> values = walk.estimate_centres();
     // Most centres never need a place in the order. With the dot product, it is not that of values.
     float taken = index.space().is_dot() ? HUGE_VALF : first_limit(values);
-    std::vector<Near> all, round;
-    all.reserve(8 * kFirstSorted);
-    for (uint32_t i = 0; i < values.size(); ++i) {
-        if (!(values[i] > taken)) all.emplace_back(values[i], i);
-    }
+    std::vector<Near> round,
+        all = centres_if(values, [taken](float value) { return !(value > taken); });
     std::span<Near> left = all;
     size_t sorted = 0, rank = 1;  // the first of `left`, and the rank of the very first
     // Without a bound, every entry is a candidate. In memory, a further round costs less than that.
@@ -167,11 +194,10 @@ Status search_partitions(const ListFile& index, const FlatQuery& query, const Fi
             };
             if (!takes_all) left = left.first(move_to_front(left, stays));
             if (left.empty()) {
-                all.clear();
-                for (uint32_t i = 0; i < values.size(); ++i) {
-                    if (stays({values[i], i}) && values[i] > taken) all.emplace_back(values[i], i);
-                }
-                left = all;
+                const double most = std::max(value_max(), walk.any_value_at(reach_max, bound));
+                all = centres_if(values,
+                                 [=](float value) { return value > taken && !(value > most); });
+                left = std::span(all).first(move_to_front(std::span(all), stays));
                 taken = HUGE_VALF;
             }
             sorted = std::min(std::max(2 * rank, kFirstSorted), left.size());

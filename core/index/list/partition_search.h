@@ -55,6 +55,8 @@ class PartitionWalk {
     double reach_of(const Near& near, double bound);
     // The value of a centre at this reach, for partitions that are not beyond the nearest.
     double value_at(double reach, double bound) const;
+    // A value that no centre at this reach exceeds.
+    double any_value_at(double reach, double bound) const;
     // Applies `reach_max` to partitions beyond the nearest, and `value_max` to the others.
     bool is_within(const Near& near, double bound, double value_max, double reach_max) {
         if (!is_beyond_nearest(near.second, bound)) return !(near.first > value_max);

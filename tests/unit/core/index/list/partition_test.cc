@@ -242,6 +242,16 @@ TEST(Partitions, stop_at_their_weighted_rank_unless_the_share_of_a_filter_is_unk
     EXPECT_GE(world.recall(kDefaultRecall, &half), 0.98);
 }
 
+TEST(Partitions, scan_less_for_a_recall_below_the_measured_ones) {
+    World world(make_vectors(graph_shape(48), 20'000, 4));
+    world.build();
+    const double lowest = world.recall(0.8F);
+    EXPECT_GE(lowest, 0.8);
+    EXPECT_LT(lowest, world.recall(0.9F));
+    EXPECT_EQ(lowest, world.recall(0.1F));
+    EXPECT_EQ(measured_recall(0.1F), 0.8F);
+}
+
 TEST(ReachCurve, allows_the_reach_at_which_a_rank_has_its_weight_and_keeps_its_unit) {
     ReachCurve curve;
     curve.unit = 0.05F;
