@@ -70,6 +70,7 @@ class RowFilter final : public index::dense::PlannedFilter {
         return sets_.possible;
     }
     const std::optional<std::vector<uint32_t>>& few_rows() const override { return sets_.few; }
+    index::field::BitsetCache* cache() const override { return rows_.answers(); }
     const index::field::RowBitset& sure() const {
         complete();
         return sets_.surely();

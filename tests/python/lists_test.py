@@ -34,7 +34,9 @@ def test_filtered_searches_keep_their_recall_while_points_change(memory):
                 assert len(set(found)) == limit and (parts[found] == part).all()
                 right += len(set(found) & set(ids[np.argsort(((vectors[ids] - query) ** 2).sum(axis=1))[:limit]]))
             assert right >= 0.96 * 40 * limit, part
-            ways.add(points.explain(filter=condition)["search"])
+            planned, run = points.explain(filter=condition), points.explain(filter=condition, query=query)
+            assert planned["search"] != "lists" or run["recall"] == planned["recall"]
+            ways.add(planned["search"])
         assert "lists" in ways
 
     vectors, parts = np.zeros((COUNT + 2000, DIM), np.float32), np.zeros(COUNT + 2000, np.int64)

@@ -34,6 +34,7 @@ uint32_t detect_features() {
     note(X86::f16c, ecx & bit_F16C);
     if (__get_cpuid_count(7, 0, &eax, &ebx, &ecx, &edx) == 0) return found;
     note(X86::avx2, ebx & bit_AVX2);
+    note(X86::bmi, ebx & bit_BMI);
     if ((saved & kAvx512Registers) != kAvx512Registers) return found;
     note(X86::avx512f, ebx & bit_AVX512F);
     note(X86::avx512bw, ebx & bit_AVX512BW);

@@ -90,11 +90,8 @@ Result<reply::ExplainReply> explain_query(const snapshot::Services& services, co
         GRAPE_TRY(explain_search(*reader, request, filter.get(), out));
     } else {
         GRAPE_ASSIGN(out.stage, run_query(services, view, *reader, request));
-        const std::string& method = out.stage->method;
-        if (method == "graph" || method == "codes" || method == "partitions" ||
-            method == "tenants") {
+        if (index::dense::is_approximate(out.stage->method))
             GRAPE_TRY(explain_search(*reader, request, filter.get(), out));
-        }
         out.search = out.stage->method;
     }
     return out;

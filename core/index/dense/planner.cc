@@ -90,9 +90,15 @@ Method Planner::way() const {
     const Method best = cheapest(Method::scan).second;
     if (best != Method::lists || lists_) return best;
     // The true cost of lists is known once their rows are selected.
-    if (tests_entries()) {
-        const field::RowBitset& rows = wish_.filter->possible();
-        lists_.emplace(*indexes_.lists, rows, wish_.filter->count_max());
+    const PlannedFilter& filter = *wish_.filter;
+    const auto [looking_up, testing] = costs_of_selecting();
+    std::shared_ptr<const field::RowBitset> entries;
+    if (filter.cache() != nullptr && !takes_all_listed() &&
+        std::min(looking_up, testing) > Costs::cached_entry * indexes_.lists->entries_end())
+        entries = indexes_.lists->cached_entries(filter.possible(), *filter.cache());
+    if (entries != nullptr || testing < looking_up) {
+        const field::RowBitset& rows = filter.possible();
+        lists_.emplace(*indexes_.lists, rows, filter.count_max(), std::move(entries));
     } else {
         lists_.emplace(*indexes_.lists, possible_rows(true), takes_all_listed());
     }

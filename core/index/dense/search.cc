@@ -9,6 +9,9 @@
 namespace grape::index::dense {
 namespace {
 
+constexpr std::string_view kNames[] = {"rows", "codes", "graph",  "partitions",
+                                       "scan", "lists", "tenants"};
+
 // The rows of a filter that are not in the lists.
 class UnlistedRows final : public RowTest {
   public:
@@ -234,15 +237,19 @@ base::Result<bool> search(Source& source, const Query& query, TopK& top) {
     return source.is_multi ? search_multi(source, query, top) : Search(source, query, top).run();
 }
 
+bool is_approximate(std::string_view name) {
+    return name != "rows" && name != "scan" && std::ranges::count(kNames, name) != 0;
+}
+
 Way way_of(const Source& source, const Query& query) {
-    constexpr std::string_view kNames[] = {"rows", "codes", "graph", "partitions", "scan", "lists"};
     if (source.is_multi) return way_of_multi(source, query);
     const Planner planner(source, query);
     const Method way = planner.way();
     const list::ListSet& lists = source.vectors.parts().lists;
+    const std::string_view name =
+        kNames[static_cast<size_t>(way) + (way == Method::lists && lists.is_by_tenant() ? 1 : 0)];
     return {
-        way == Method::lists && lists.is_by_tenant() ? "tenants" : kNames[static_cast<size_t>(way)],
-        way == Method::rows || way == Method::scan,
+        name, !is_approximate(name),
         source.vectors.has_index() || !lists.empty() ? planner.expected_recall() : std::nullopt};
 }
 

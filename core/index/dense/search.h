@@ -3,7 +3,7 @@
 #pragma once
 
 #include "core/index/dense/indexed_vectors.h"
-#include "core/index/field/row_bitset.h"
+#include "core/index/field/bitset_cache.h"
 #include "core/index/packing/code_packer.h"
 
 namespace grape::index::dense {
@@ -30,6 +30,8 @@ class PlannedFilter : public RowTest {
     // The same rows in any order, if they are known without a pass over all rows. The list
     // keeps the rows that matches() rejects later.
     virtual const std::optional<std::vector<uint32_t>>& few_rows() const = 0;
+    // Where to keep what is derived from the rows, for later searches. May be null.
+    virtual field::BitsetCache* cache() const = 0;
 };
 
 // The vectors of a shard by row. `number` is that of a vector in the collection.
@@ -88,5 +90,7 @@ struct Way {
     std::optional<float> recall = {};
 };
 Way way_of(const Source& source, const Query& query);
+// Whether this is the name of a way that is not exact.
+bool is_approximate(std::string_view name);
 
 }  // namespace grape::index::dense

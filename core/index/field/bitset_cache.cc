@@ -43,6 +43,13 @@ void BitsetCache::insert(uint64_t segment, std::string_view lookup,
     while (bytes_ > bytes_max_) remove(std::prev(entries_.end()));
 }
 
+bool BitsetCache::note_use(uint64_t segment, std::string_view lookup) {
+    const std::string mark = "used " + std::string(lookup);
+    if (find(segment, mark) != nullptr) return true;
+    insert(segment, mark, std::make_shared<RowBitset>(0));
+    return false;
+}
+
 void BitsetCache::clear() {
     const base::MutexLock lock(mutex_);
     while (!entries_.empty()) remove(entries_.begin());

@@ -32,6 +32,8 @@ class BitsetCache {
     std::shared_ptr<const RowBitset> find(uint64_t segment, std::string_view lookup);
     // Does nothing if the result is already cached or is larger than the whole cache.
     void insert(uint64_t segment, std::string_view lookup, std::shared_ptr<const RowBitset> rows);
+    // Returns whether this was called before for the same lookup, as far as the cache remembers.
+    bool note_use(uint64_t segment, std::string_view lookup);
     void clear();
     size_t bytes() const;
     uint64_t bytes_max() const { return bytes_max_; }

@@ -40,7 +40,7 @@ class FieldSegment final : public FieldSource {
 
     // Adds the matching rows to `out`. The result never changes, so it can be cached.
     base::Status find(const FieldLookup& lookup, RowBitset& out) const;
-    // Returns false if estimate() expects `limit` rows or more. Otherwise it does what find() does.
+    // Returns false if it expects `limit` rows or more. Otherwise it does what find() does.
     // It searches for listed keys only once.
     base::Result<bool> find_if_few(const FieldLookup& lookup, uint64_t limit,
                                    const EntrySink& sink) const;

@@ -372,6 +372,11 @@ Result<bool> FieldSegment::find_if_few(const FieldLookup& lookup, uint64_t limit
                                        const EntrySink& sink) const {
     const auto* const set = std::get_if<KeySet>(&lookup);
     const bool is_list = set != nullptr && !set->except;
+    // Searching for many keys takes long, so their usual number of rows decides first.
+    constexpr size_t kManyKeys = 16;
+    if (is_list && set->keys.size() >= kManyKeys &&
+        header().postings / std::max<uint64_t>(header().values, 1) > limit / set->keys.size())
+        return false;
     std::vector<uint32_t> ordinals;
     if (is_list) {
         GRAPE_ASSIGN(ordinals, ordinals_of(section_, set->keys));

@@ -12,6 +12,30 @@ namespace {
 // Empty blocks are skipped. Smaller ones would often be empty by chance, which costs more.
 constexpr size_t kWordsOfBlock = 64;
 
+// How many rows a word has is hard to predict, so each step writes four without a branch. `out`
+// needs room for four more rows than there are.
+[[gnu::always_inline]] inline uint32_t* list_words(std::span<const uint64_t> words, size_t first,
+                                                   uint32_t* out) {
+    uint32_t used[kWordsOfBlock];
+    size_t size = 0;
+    for (uint32_t i = 0; i < words.size(); ++i) {
+        used[size] = i;
+        size += words[i] != 0 ? 1 : 0;
+    }
+    for (const uint32_t i : std::span(used, size)) {
+        uint64_t word = words[i];
+        const auto row = static_cast<uint32_t>((first + i) * 64);
+        uint32_t* const end = out + std::popcount(word);
+        do {
+#pragma GCC unroll 4
+            for (int step = 0; step < 4; ++step, word &= word - 1)
+                *out++ = row + static_cast<uint32_t>(std::countr_zero(word | uint64_t{1} << 63));
+        } while (word != 0);
+        out = end;
+    }
+    return out;
+}
+
 #if defined(__x86_64__) && !defined(__POPCNT__)
 [[gnu::target("popcnt")]] uint32_t count_with_instruction(std::span<const uint64_t> words) {
     uint32_t count = 0;
@@ -19,12 +43,21 @@ constexpr size_t kWordsOfBlock = 64;
     for (const uint64_t word : words) count += static_cast<uint32_t>(__builtin_popcountll(word));
     return count;
 }
+
+[[gnu::target("popcnt,bmi")]] uint32_t* list_with_instructions(std::span<const uint64_t> words,
+                                                               size_t first, uint32_t* out) {
+    return list_words(words, first, out);
+}
 #endif
 
 }  // namespace
 
 void RowBitset::set(std::span<const uint32_t> rows) {
-    for (const uint32_t row : rows) set(row);
+    uint64_t* const words = words_.data();
+    const uint32_t size = size_;
+    for (const uint32_t row : rows) {
+        if (row < size) words[row / 64] |= uint64_t{1} << row % 64;
+    }
 }
 
 void RowBitset::set_all() {
@@ -65,33 +98,21 @@ void RowBitset::and_not(const RowBitset& other) {
     for (size_t i = 0; i < common; ++i) words_[i] &= ~other.words_[i];
 }
 
-// Which words have rows, and how many, is hard to predict. So the former are collected without a
-// branch, and so are the first three rows of each.
 std::vector<uint32_t> RowBitset::list(size_t count) const {
     GRAPE_DCHECK(count == this->count());
-    std::vector<uint32_t> rows(count + 1);
+    auto* add = +[](std::span<const uint64_t> words, size_t first, uint32_t* out) {
+        return list_words(words, first, out);
+    };
+#if defined(__x86_64__) && !defined(__POPCNT__)
+    if (base::system::cpu_has(base::system::X86::bmi)) add = list_with_instructions;
+#endif
+    std::vector<uint32_t> rows(count + 4);
     uint32_t* out = rows.data();
     for (size_t first = 0; first < words_.size(); first += kWordsOfBlock) {
         const size_t end = std::min(first + kWordsOfBlock, words_.size());
-        if (!any_of(first, end)) continue;
-        uint32_t used[kWordsOfBlock];
-        size_t size = 0;
-        for (size_t i = first; i < end; ++i) {
-            used[size] = static_cast<uint32_t>(i);
-            size += words_[i] != 0 ? 1 : 0;
-        }
-        for (const uint32_t i : std::span(used, size)) {
-            uint64_t word = words_[i];
-            const auto take = [&] {
-                *out = i * 64 + static_cast<uint32_t>(std::countr_zero(word | uint64_t{1} << 63));
-                out += word != 0 ? 1 : 0;
-                word &= word - 1;
-            };
-            take(), take(), take();
-            while (word != 0) take();
-        }
+        if (any_of(first, end)) out = add(words().subspan(first, end - first), first, out);
     }
-    rows.pop_back();
+    rows.resize(count);
     return rows;
 }
 

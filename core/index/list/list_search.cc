@@ -38,41 +38,43 @@ uint64_t rows_compared(uint64_t rows, uint64_t results, float recall) {
 }
 
 ListSearch::ListSearch(const ListSet& lists, std::span<const uint32_t> rows, bool takes_all)
-    : lists_(lists), takes_all_(takes_all), selected_(lists.entries_end()) {
-    // The lookups have a loop of their own, so that their cache misses overlap.
-    constexpr size_t kAtOnce = 256;
-    for (size_t first = 0; first < rows.size(); first += kAtOnce) {
-        const auto some = rows.subspan(first, std::min(kAtOnce, rows.size() - first));
-        uint32_t entries[kAtOnce];
-        for (size_t i = 0; i < some.size(); ++i) entries[i] = lists.entry_of(some[i]);
-        for (size_t i = 0; i < some.size(); ++i) {
-            selected_.set(entries[i]);
-            if (entries[i] == ListSet::no_entry) unlisted_.push_back(some[i]);
-        }
-    }
-    rows_ = rows.size() - unlisted_.size();
-    uint32_t entry = selected_.next(0);
-    for (const ListSet::Part& part : lists.parts()) {
+    : lists_(lists),
+      takes_all_(takes_all),
+      selected_(std::make_shared<field::RowBitset>(lists.entries_of(rows, unlisted_))),
+      rows_(rows.size() - unlisted_.size()) {
+    add_selected_cells();
+}
+
+void ListSearch::add_selected_cells() {
+    uint32_t entry = selected_->next(0);
+    for (const ListSet::Part& part : lists_.parts()) {
         const std::span<const ListFile::Cell> cells = part.file->cells();
-        cells_.reserve(cells_.size() + std::min<size_t>(cells.size(), rows.size()));
+        cells_.reserve(cells_.size() + std::min(cells.size(), static_cast<size_t>(rows_)));
         for (auto cell = cells.begin(); entry < part.first_entry + part.file->entries(); ++cell) {
             if (part.first_entry + cell->end <= entry)
                 cell = std::ranges::upper_bound(cell, cells.end(), entry - part.first_entry, {},
                                                 &ListFile::Cell::end);
-            if (const ListFile::Group& group = part.file->groups()[cell->group]; takes_all)
+            if (const ListFile::Group& group = part.file->groups()[cell->group]; takes_all_)
                 cell = cells.begin() + group.first_cell + group.cells - 1;
             add_cell(part, static_cast<uint32_t>(cell - cells.begin()), entry);
-            entry = selected_.next(cells_.back().end);
+            entry = selected_->next(cells_.back().end);
         }
     }
 }
 
-ListSearch::ListSearch(const ListSet& lists, const field::RowBitset& rows, uint64_t count)
+ListSearch::ListSearch(const ListSet& lists, const field::RowBitset& rows, uint64_t count,
+                       std::shared_ptr<const field::RowBitset> entries)
     : lists_(lists),
-      passing_(&rows),
       unlisted_(lists.unlisted(rows)),
+      selected_(std::move(entries)),
+      passing_(&rows),
       rows_(count - unlisted_.size()) {
     GRAPE_DCHECK(count == rows.count());
+    if (selected_ != nullptr) {
+        GRAPE_DCHECK(rows_ == selected_->count());
+        add_selected_cells();
+        return;
+    }
     for (const ListSet::Part& part : lists.parts()) {
         cells_.reserve(cells_.size() + part.file->cells().size());
         for (uint32_t number = 0, first = 0; number < part.file->cells().size(); ++number) {
@@ -92,7 +94,7 @@ void ListSearch::add_cell(const ListSet::Part& part, uint32_t number, uint32_t f
 }
 
 void ListSearch::take_selected(const Cell& cell, const uint8_t* entries, size_t bytes) {
-    const std::span<const uint64_t> words = selected_.words();
+    const std::span<const uint64_t> words = selected_->words();
     for (uint32_t at = cell.first; at < cell.end; at = (at | 63) + 1) {
         uint64_t word = words[at / 64] >> at % 64;
         if (cell.end - at < 64) word &= (uint64_t{1} << (cell.end - at)) - 1;
@@ -186,8 +188,8 @@ Status ListSearch::scan(std::span<Ranked> round, Candidates& candidates) {
         GRAPE_TRY(file.read_entries(*group.place, cell.first - before, cell.end - before, held));
         if (!held.view.bytes().empty()) views.push_back(std::move(held.view));
         const size_t bytes = file.layout().packed_bytes(), size = entries_.size();
-        if (passing_ == nullptr) take_selected(cell, held.data, bytes);
-        if (passing_ != nullptr) GRAPE_TRY(take_passing(cell, held.data, bytes));
+        if (selected_ != nullptr) take_selected(cell, held.data, bytes);
+        if (selected_ == nullptr) GRAPE_TRY(take_passing(cell, held.data, bytes));
         compared_ += cell.compared = static_cast<uint32_t>(entries_.size() - size);
         if (entries_.empty() ||
             (i + 1 < places.size() && cells_[places[i + 1]].group == cell.group))

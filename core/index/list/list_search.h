@@ -19,9 +19,10 @@ class ListSearch {
     // Looks up the entry of each row first. `lists` must outlive this object.
     // With `takes_all`, it treats each group as one cell, and compares all rows.
     ListSearch(const ListSet& lists, std::span<const uint32_t> rows, bool takes_all = false);
-    // Instead tests the rows of the cells that it passes, which is faster for many `rows`. They
-    // must outlive this object too. `count` is their number.
-    ListSearch(const ListSet& lists, const field::RowBitset& rows, uint64_t count);
+    // Instead tests the rows of the cells that it passes, which is faster for many `rows`, unless
+    // their `entries` are known. The rows must outlive this object too. `count` is their number.
+    ListSearch(const ListSet& lists, const field::RowBitset& rows, uint64_t count,
+               std::shared_ptr<const field::RowBitset> entries = nullptr);
 
     // The search leaves these rows to the caller.
     std::span<const uint32_t> unlisted() const { return unlisted_; }
@@ -48,6 +49,7 @@ class ListSearch {
     // The rank of a cell in the upper half, and its place in `cells_`.
     using Ranked = uint64_t;
 
+    void add_selected_cells();
     void add_cell(const ListSet::Part& part, uint32_t number, uint32_t first);
     void take_selected(const Cell& cell, const uint8_t* entries, size_t bytes);
     base::Status take_passing(const Cell& cell, const uint8_t* entries, size_t bytes);
@@ -57,9 +59,9 @@ class ListSearch {
 
     const ListSet& lists_;
     const bool takes_all_ = false;
-    field::RowBitset selected_;                  // entries; empty if there is `passing_`
-    const field::RowBitset* passing_ = nullptr;  // rows
     std::vector<uint32_t> unlisted_;
+    const std::shared_ptr<const field::RowBitset> selected_;  // entries
+    const field::RowBitset* passing_ = nullptr;               // rows; used without `selected_`
     std::vector<Group> groups_;
     std::vector<Cell> cells_;    // ascending
     std::vector<Ranked> ranks_;  // by cell

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/checksum.h"
 #include "core/base/radix.h"
 
 namespace grape::index::list {
@@ -149,6 +150,49 @@ std::vector<uint32_t> ListSet::unlisted(const field::RowBitset& rows) const {
             out.push_back(i * 64 + static_cast<uint32_t>(std::countr_zero(word)));
     }
     return out;
+}
+
+field::RowBitset ListSet::entries_of(std::span<const uint32_t> rows,
+                                     std::vector<uint32_t>& unlisted) const {
+    field::RowBitset out(entries_end());
+    // The lookups have a loop of their own, so that their cache misses overlap.
+    constexpr size_t kAtOnce = 256;
+    for (size_t first = 0; first < rows.size(); first += kAtOnce) {
+        const auto some = rows.subspan(first, std::min(kAtOnce, rows.size() - first));
+        uint32_t entries[kAtOnce];
+        const uint32_t* const table = entries_;
+        const uint32_t sure = outdated_.empty() ? rows_ : 0;
+        for (size_t i = 0; i < some.size(); ++i)
+            entries[i] = some[i] < sure ? table[some[i]] : entry_of(some[i]);
+        out.set({entries, some.size()});
+        if (std::count(entries, entries + some.size(), no_entry) == 0) continue;
+        for (size_t i = 0; i < some.size(); ++i) {
+            if (entries[i] == no_entry) unlisted.push_back(some[i]);
+        }
+    }
+    return out;
+}
+
+// The files and the listed rows determine the entries.
+std::shared_ptr<const field::RowBitset> ListSet::cached_entries(const field::RowBitset& rows,
+                                                                field::BitsetCache& cache) const {
+    field::RowBitset own = table_->rows;
+    own.and_with(rows);
+    for (size_t i = 0; !outdated_.empty() && i < own.words().size(); ++i)
+        own.set_word(i, own.words()[i] & ~outdated_.word(i));
+    const base::Bytes bytes(reinterpret_cast<const uint8_t*>(own.words().data()),
+                            own.words().size_bytes());
+    std::string key = base::cat("entries ", base::checksum(bytes));
+    for (const Part& part : parts_)
+        key += base::cat(" ", part.file->blob().identity().file_number, ":", part.first_entry);
+    const uint64_t file = parts_.back().file->blob().identity().file_number;
+    std::shared_ptr<const field::RowBitset> found = cache.find(file, key);
+    if (found != nullptr || !cache.note_use(file, key)) return found;
+    std::vector<uint32_t> none;
+    found = std::make_shared<field::RowBitset>(entries_of(own.list(own.count()), none));
+    GRAPE_DCHECK(none.empty());
+    cache.insert(file, key, found);
+    return found;
 }
 
 const ListSet::Part& ListSet::part_of(uint32_t entry) const {

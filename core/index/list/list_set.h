@@ -7,7 +7,7 @@
 // Immutable once it is part of a snapshot. Before that, not thread-safe.
 #pragma once
 
-#include "core/index/field/row_bitset.h"
+#include "core/index/field/bitset_cache.h"
 #include "core/index/list/list_file.h"
 
 namespace grape::index::list {
@@ -48,6 +48,13 @@ class ListSet {
                                                                           : no_entry;
     }
     std::vector<uint32_t> unlisted(const field::RowBitset& rows) const;
+    // Returns the entries of those rows that are listed, and appends the others to `unlisted`.
+    field::RowBitset entries_of(std::span<const uint32_t> rows,
+                                std::vector<uint32_t>& unlisted) const;
+    // The same entries, if the same listed rows were asked for before. Otherwise null. Looking
+    // them up only pays for filters that repeat.
+    std::shared_ptr<const field::RowBitset> cached_entries(const field::RowBitset& rows,
+                                                           field::BitsetCache& cache) const;
     const Part& part_of(uint32_t entry) const;
     // All entries have lower numbers.
     uint32_t entries_end() const {

@@ -103,11 +103,7 @@ base::Status CachedAnswer::add_slices(PartSpan postings, uint64_t size, RowBitse
 }
 
 bool CachedAnswer::note_use() const {
-    if (answers_ == nullptr) return false;
-    const std::string mark = "used " + key_;
-    if (answers_->find(file_, mark) != nullptr) return true;
-    answers_->insert(file_, mark, std::make_shared<RowBitset>(0));
-    return false;
+    return answers_ != nullptr && answers_->note_use(file_, key_);
 }
 
 Result<std::optional<ColumnCheck>> ColumnCheck::make(const SegmentUse& use,

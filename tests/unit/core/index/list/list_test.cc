@@ -98,9 +98,11 @@ class Listed {
             const FlatQuery scan{query.data(), &exact, &test};
             EXPECT_TRUE(flat_search(std::span(&segment, 1), flat, std::span(&scan, 1)).ok());
             const std::vector<Candidate> truth = exact.take();
-            for (const int way : {0, 1, 2}) {
-                ListSearch search = way != 0 ? ListSearch(lists, listed, way == 2)
-                                             : ListSearch(lists, rows, listed.size());
+            for (const int way : {0, 1, 2, 3}) {
+                ListSearch search =
+                    way < 2 ? ListSearch(lists, listed, way == 1)
+                            : ListSearch(lists, rows, listed.size(),
+                                         way == 2 ? nullptr : lists.cached_entries(rows, cache));
                 EXPECT_TRUE(std::ranges::equal(search.unlisted(), unlisted));
                 TopK top(results, order_);
                 EXPECT_TRUE(search.run({query.data(), &top, &test}, find_, wanted, results).ok());
@@ -121,6 +123,7 @@ class Listed {
     const FlatShape flat{vectors.shape.datatype, vectors.shape.distance, vectors.shape.dim};
     SegmentView segment;
     ListSet lists;
+    field::BitsetCache cache{1u << 20};
 
   private:
     const std::unique_ptr<storage::BlobStore> blobs_ = storage::blobs::make_memory_blob_store();
@@ -161,6 +164,29 @@ TEST(Lists, use_the_newest_entry_of_each_current_vector) {
     world.segment.mark_deleted(1, base::next_writer());
     EXPECT_EQ(world.lists.verify(std::span(&world.segment, 1), world.count).code(),
               base::Code::corrupt);
+}
+
+TEST(Lists, cache_the_entries_of_rows_that_repeat_until_these_or_the_files_change) {
+    Listed world(make_vectors(graph_shape(8, Distance::euclid), 3000, 1, 2));
+    field::RowBitset rows = world.each(3);
+    const auto expect_new_entries = [&] {
+        std::vector<uint32_t> unlisted;
+        EXPECT_EQ(world.lists.cached_entries(rows, world.cache), nullptr);
+        const auto entries = world.lists.cached_entries(rows, world.cache);
+        ASSERT_NE(entries, nullptr);
+        EXPECT_TRUE(*entries == world.lists.entries_of(rows.list(rows.count()), unlisted));
+        EXPECT_EQ(world.lists.cached_entries(rows, world.cache), entries);
+    };
+    world.append(0, 2000, 20);
+    expect_new_entries();
+    rows.set(2500);  // it is not listed
+    EXPECT_NE(world.lists.cached_entries(rows, world.cache), nullptr);
+    rows.set(1);
+    expect_new_entries();
+    world.remove(6);
+    expect_new_entries();
+    world.append(1000, 2000, 30);
+    expect_new_entries();
 }
 
 TEST(Lists, select_the_lowest_values_like_a_sort) {
