@@ -1,5 +1,6 @@
 #include "core/index/recall/format_choice.h"
 
+#include <cmath>
 #include <limits>
 
 #include "core/index/graph/block_encoder.h"
@@ -42,7 +43,8 @@ double search_cost(const graph::GraphShape& shape, NeighbourFormat format, doubl
 }  // namespace
 
 // A search that takes twice as long misses about a quarter as many results. The format with the
-// smallest product of misses and squared cost is therefore the fastest one at equal recall.
+// smallest product of misses and squared cost is therefore the fastest one at equal recall. Its
+// size counts too: a format that is twice as large must be a fifth faster.
 NeighbourFormat choose_format(const graph::BuiltGraph& graph, const DistinctVectors& vectors,
                               const ExactSample& sample, const std::function<bool()>& stop) {
     constexpr double kUnnoticed = 0.005;  // misses that the sample may be too small to show
@@ -84,7 +86,8 @@ NeighbourFormat choose_format(const graph::BuiltGraph& graph, const DistinctVect
         const double time =
             search_cost(graph.shape, format,
                         static_cast<double>(visits) / static_cast<double>(sample.typical.size()));
-        const double product = (1 - meter.recall() + kUnnoticed) * time * time;
+        const double product = (1 - meter.recall() + kUnnoticed) * time * time *
+                               std::sqrt(static_cast<double>(nodes.encoder.shape().stride()));
         if (product < best.first) best = {product, format};
     }
     return best.second;
