@@ -1,9 +1,39 @@
 #include "core/index/top_k.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 namespace grape::index {
+namespace {
+
+// Sorts a short list by counting the smaller keys, without branches that the CPU would predict
+// wrongly. Returns false, and changes nothing, if the list is long or has equal keys.
+bool sort_by_counting(std::vector<Candidate>& all) {
+    constexpr size_t kSizeMax = 128, kLanes = 16;
+    if (all.size() > kSizeMax) return false;
+    std::array<float, kSizeMax> keys;
+    keys.fill(std::numeric_limits<float>::infinity());
+    std::ranges::transform(all, keys.begin(), &Candidate::key);
+    std::array<uint32_t, kSizeMax> places{};
+    for (size_t first = 0; first < all.size(); first += kLanes) {
+        uint32_t smaller[kLanes] = {};
+        for (const Candidate& each : all) {
+            for (size_t i = 0; i < kLanes; ++i) smaller[i] += each.key < keys[first + i] ? 1U : 0U;
+        }
+        std::copy_n(smaller, kLanes, &places[first]);
+    }
+    // Equal keys get the same place, which lowers the sum.
+    size_t sum = 0;
+    for (size_t i = 0; i < all.size(); ++i) sum += places[i];
+    if (2 * sum != all.size() * (all.size() - 1)) return false;
+    std::array<Candidate, kSizeMax> sorted;
+    for (size_t i = 0; i < all.size(); ++i) sorted[places[i]] = all[i];
+    std::copy_n(sorted.begin(), all.size(), all.begin());
+    return true;
+}
+
+}  // namespace
 
 void TopK::offer(Candidate candidate) {
     constexpr size_t kMovesMax = 24;
@@ -37,7 +67,7 @@ void TopK::offer(Candidate candidate) {
 }
 
 std::vector<Candidate> TopK::take() {
-    if (!std::exchange(is_sorted_, true)) {
+    if (!std::exchange(is_sorted_, true) && !sort_by_counting(heap_)) {
         std::sort_heap(heap_.begin(), heap_.end(),
                        [this](const Candidate& a, const Candidate& b) { return before(a, b); });
     }
