@@ -96,6 +96,7 @@ Status decode(const Message& message, MessageLife life, Decoded& out) {
                                     " is not GRAPE_JSON, GRAPE_FLATBUFFERS or GRAPE_MIXED");
     }
     out.request.wants_columns = form_of(message.encoding) == reply::PointsForm::columns;
+    out.request.wants_flat = message.encoding != GRAPE_JSON;
     return {};
 }
 

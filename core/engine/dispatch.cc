@@ -196,6 +196,7 @@ Result<reply::ReplyBody> DatabaseImpl::read_current(const request::Request& requ
     read::CachedSearches cached = request.part == nullptr
                                       ? read::CachedSearches(services_, view, body)
                                       : read::CachedSearches();
+    view.wants_flat = request.wants_flat && cached.empty();
     const uint64_t bytes_max =
         std::min(services_.sizes.reply_bytes_max, services_.request_bytes_max);
     if (std::optional<reply::ReplyBody> found = cached.find(bytes_max)) return *std::move(found);

@@ -312,14 +312,18 @@ Offset<fb::Points> encode_points(std::span<const Item> items, FlatWriter& out) {
 }
 
 Offset<fb::Points> encode_point_columns(const PointColumns& in, FlatWriter& out) {
-    GRAPE_DCHECK(out.form == PointsForm::columns && in.ids.size() == in.versions.size());
+    GRAPE_DCHECK((out.form == PointsForm::columns || in.fields.empty()) &&
+                 in.ids.size() == in.versions.size());
     ReplyColumns columns;
-    out.status = add_fields(out.builder, out.bytes_max, in.fields, columns);
+    if (out.status.ok() && in.scores.empty())
+        out.status = add_fields(out.builder, out.bytes_max, in.fields, columns);
     add_ids(out.builder, out.form, std::span(in.ids), columns);
     columns.versions = out.builder.CreateVector(in.versions);
     if (out.status.ok()) out.status = check_size(out.builder, out.bytes_max);
+    if (!out.status.ok()) return {};
+    const auto scores = in.scores.empty() ? 0 : out.builder.CreateVector(in.scores);
     return fb::CreatePoints(out.builder, in.ids.size(), columns.numbers, columns.ids,
-                            columns.versions, 0, 0, 0, 0, 0, 0, columns.uuids, columns.fields);
+                            columns.versions, scores, 0, 0, 0, 0, 0, columns.uuids, columns.fields);
 }
 
 }  // namespace
@@ -362,6 +366,11 @@ Offset<fb::Points> to_flat(const std::vector<ReplyPoint>& points, FlatWriter& ou
 
 Offset<fb::Points> to_flat(const std::vector<ScoredPoint>& hits, FlatWriter& out) {
     return encode_points(std::span(hits), out);
+}
+
+Offset<fb::QueryReply> to_flat(const QueryReply& in, FlatWriter& out) {
+    return fb::CreateQueryReply(
+        out.builder, in.columns ? encode_point_columns(*in.columns, out) : to_flat(in.points, out));
 }
 
 Offset<fb::ScrollReply> to_flat(const ScrollReply& in, FlatWriter& out) {

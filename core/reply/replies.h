@@ -48,6 +48,9 @@ struct QueryReply {
     std::vector<ScoredPoint> points = {};
     std::optional<uint64_t> payload_reads = {};
     ReplyMemory memory = {};
+    // With Request::wants_flat, the points may be here instead.
+    std::optional<PointColumns> columns = {};
+    static constexpr size_t first_late = 3;
 };
 
 struct QueryBatchReply {

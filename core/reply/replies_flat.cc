@@ -28,13 +28,6 @@ Offset<fb::CountReply> to_flat(const CountReply& in, FlatWriter& out) {
     return table.Finish();
 }
 
-Offset<fb::QueryReply> to_flat(const QueryReply& in, FlatWriter& out) {
-    const auto points = to_flat(in.points, out);
-    fb::QueryReplyBuilder table(out.builder);
-    table.add_points(points);
-    return table.Finish();
-}
-
 Offset<fb::QueryBatchReply> to_flat(const QueryBatchReply& in, FlatWriter& out) {
     const auto results = to_flat(in.results, out);
     fb::QueryBatchReplyBuilder table(out.builder);

@@ -51,6 +51,8 @@ struct PointColumns {
     std::vector<payload::PointId> ids;
     std::vector<uint64_t> versions;
     std::vector<ReplyField> fields;  // sorted by name; each has a value
+    static constexpr size_t first_late = 3;
+    std::vector<float> scores = {};  // only for a search
 };
 
 // How FlatBuffers hold points: see GRAPE_BINARY_PAYLOADS and GRAPE_COLUMNS in the C API.

@@ -65,6 +65,8 @@ struct Request {
     uint64_t wall_ms = 0;
     // Only the C API sets this, for a reply in columns: a scroll may fill ScrollReply::columns.
     bool wants_columns = false;
+    // The same for any reply in FlatBuffers: a search may fill QueryReply::columns.
+    bool wants_flat = false;
 };
 
 }  // namespace grape::request

@@ -56,6 +56,16 @@ def test_a_batch_for_ids_answers_like_its_single_searches(db, dice):
         points.search_arrays(queries)
 
 
+def test_the_results_of_a_batch_for_ids_are_cached_whole(db, dice):
+    points = db.create_collection("cached", dim=24, result_cache_bytes=1 << 20)
+    points.upsert(range(10_000), dice.standard_normal((10_000, 24), np.float32))
+    db.optimize()
+    queries = dice.standard_normal((5, 24), np.float32)
+    for query, ids in zip(queries, points.search_arrays(queries).ids.tolist()):
+        reply = db.request({"query_points": {"collection_name": "cached", "query": query.tolist(), "limit": 10}})
+        assert [point["id"] for point in reply["points"]] == ids
+
+
 def test_a_transaction_sees_its_own_points(db, dice):
     queries = dice.standard_normal((64, 24), np.float32)
     with db.transaction() as transaction:

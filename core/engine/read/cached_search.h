@@ -19,6 +19,7 @@ class CachedSearches {
     // cached and take at most `bytes_max`.
     std::optional<reply::ReplyBody> find(uint64_t bytes_max) const;
     void insert(const reply::ReplyBody& reply);
+    bool empty() const { return searches_.empty(); }  // then insert() does nothing
 
   private:
     struct Search {

@@ -45,9 +45,23 @@ bool wants_only_ids(const request::QueryPoints& request) {
            request.with_vectors.kind == request::WithVectors::Kind::none;
 }
 
-reply::QueryReply ids_of(const ShardReader& reader, std::span<const query::Hit> hits) {
+// Columns take a third of the memory of points, which matters in a large batch.
+reply::QueryReply ids_of(const ShardReader& reader, std::span<const query::Hit> hits,
+                         bool in_columns) {
     const snapshot::RowTable& rows = reader.shard().state().rows;
     reply::QueryReply out;
+    if (in_columns && !hits.empty()) {
+        reply::PointColumns& columns = out.columns.emplace();
+        columns.ids.reserve(hits.size());
+        columns.versions.resize(hits.size());
+        columns.scores.resize(hits.size());
+        for (size_t i = 0; i < hits.size(); ++i) {
+            columns.ids.push_back(rows.id(hits[i].row));
+            columns.versions[i] = rows.version(hits[i].row);
+            columns.scores[i] = hits[i].score;
+        }
+        return out;
+    }
     out.points.reserve(hits.size());
     for (const query::Hit& hit : hits) {
         reply::ScoredPoint& each = out.points.emplace_back();
@@ -64,7 +78,7 @@ Result<reply::QueryReply> reply_with(const snapshot::Services& services, const S
     if (wants_only_ids(request)) {
         GRAPE_TRY(ReplySize(services.sizes.reply_bytes_max, 1)
                       .add(hits.size() * ReplySize::bytes_of({})));
-        return ids_of(reader, hits);
+        return ids_of(reader, hits, false);
     }
     reply::QueryReply out;
     PointList list{reader, request.with_payload, request.with_vectors, {}};
@@ -129,7 +143,7 @@ std::optional<Result<reply::QueryBatchReply>> try_plain_batch(
         GRAPE_TRY(view.stop.check());
         GRAPE_ASSIGN(const auto found, query::run_nearest(space, part));
         for (const std::vector<query::Hit>& hits : found)
-            out.results.push_back(ids_of(**reader, hits));
+            out.results.push_back(ids_of(**reader, hits, view.wants_flat));
         part.clear();
     }
     return out;

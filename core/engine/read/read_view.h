@@ -20,7 +20,7 @@ struct ReadView {
     bool hides_expired = false;       // points whose `ttl_field` has passed
     uint64_t wall_ms = 0;             // the time for that; 0: now
     bool ignores_memory_limit = false;
-    bool wants_columns = false;  // as in Request
+    bool wants_columns = false, wants_flat = false;  // as in Request
 };
 
 }  // namespace grape::engine::read
