@@ -114,8 +114,8 @@ base::Status search(const Files& files, std::shared_ptr<storage::Blob> blob, Top
     static_cast<void>(index->read_all_centres());
     if (!index->is_multi())
         return search_partitions(*index, {kQuery, &top, &all}, files.find(0), 1, 10);
-    return search_tokens(*index, {Files::bytes_of(kQuery, std::size(kQuery)), &top, 10},
-                         files.find(1), 1)
+    return search_tokens(std::array<const list::ListFile*, 1>{index.get()},
+                         {Files::bytes_of(kQuery, std::size(kQuery)), &top, 10}, files.find(1), 1)
         .status();
 }
 

@@ -108,7 +108,8 @@ Method Planner::way() const {
 std::optional<float> Planner::expected_recall() const {
     const Method first = way();
     if (first == Method::rows || first == Method::scan) return 1.0F;
-    if (first == Method::lists) return list::measured_recall(wish_.list_recall);
+    if (first == Method::lists)
+        return list::measured_recall(std::max(wish_.list_recall, list::ReachCurve::recalls[0]));
     if (first == Method::partitions) return list::measured_recall(wish_.reach_recall);
     const float measured = indexes_.graph->recall().recall_at(ef() != 0 ? ef() : default_ef());
     return measured == 0 ? std::nullopt : std::optional(measured);
