@@ -61,7 +61,7 @@ def test_the_results_of_a_batch_for_ids_are_cached_whole(db, dice):
     points.upsert(range(10_000), dice.standard_normal((10_000, 24), np.float32))
     db.optimize()
     queries = dice.standard_normal((5, 24), np.float32)
-    for query, ids in zip(queries, points.search_arrays(queries).ids.tolist()):
+    for query, ids in zip(queries, points.search_arrays(queries).ids.tolist(), strict=True):
         reply = db.request({"query_points": {"collection_name": "cached", "query": query.tolist(), "limit": 10}})
         assert [point["id"] for point in reply["points"]] == ids
 
