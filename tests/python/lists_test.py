@@ -74,3 +74,14 @@ def test_small_filters_find_their_rows_in_whatever_order_the_index_has_them():
                 for query in dice.standard_normal((5, 16), np.float32):
                     wanted = ids[np.argsort(((vectors[ids] - query) ** 2).sum(axis=1))[:limit]]
                     assert {hit.id for hit in points.search(query, limit, filter=condition)} == set(wanted)
+
+
+def test_only_recall_and_not_a_small_ef_lowers_the_aim_of_partitions_below_0_9():
+    dice = np.random.default_rng(int(os.environ["GRAPE_SEED"]))
+    with grapedb.open("db", background=False) as db:
+        points = db.create_collection("c", dim=8, vector_index="partitions")
+        points.upsert(np.arange(17_000), dice.standard_normal((17_000, 8), np.float32))
+        db.optimize()
+        for params, aim in (({"hnsw_ef": 4}, 0.9), ({"recall": 0.8}, 0.8)):
+            plan = db.request({"explain": {"collection_name": "c", "params": params}})
+            assert (plan["search"], plan["recall"]) == ("partitions", pytest.approx(aim))

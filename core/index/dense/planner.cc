@@ -38,7 +38,8 @@ bool has_coarse_codes(const graph::GraphSegment& graph) {
 }  // namespace
 
 float recall_of(const Source& source, const Effort& effort, float otherwise) {
-    if (effort.ef != 0) return 1 - 1.28F / static_cast<float>(effort.ef);
+    if (effort.ef != 0)
+        return std::max(1 - 1.28F / static_cast<float>(effort.ef), list::ReachCurve::recalls[0]);
     return effort.recall != 0 ? effort.recall : source.recall != 0 ? source.recall : otherwise;
 }
 

@@ -17,6 +17,7 @@ constexpr double kNoValue = -std::numeric_limits<double>::infinity();
 constexpr uint32_t kKernelZero = 1u << 27;
 constexpr double kKernelRange = 1u << 26;
 
+// The blocks of a list during one scan. `expected` is the start of the list that is scanned next.
 class Blocks {
   public:
     Blocks(const CodeList& list, base::Bytes expected) : list_(list), expected_(expected) {}

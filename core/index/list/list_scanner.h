@@ -58,7 +58,7 @@ class ListScanner {
     const Space& space_;
     const vector::codes::SearchKernels& kernels_ = vector::codes::search_kernels();
     const bool by_product_;
-    const double root_of_dim_, per_root_;  // the second is for one dimension less
+    const double root_of_dim_, per_root_;  // sqrt(dim), and 1 / sqrt(dim - 1)
     Point point_;
     double length_ = 0;
     std::vector<float> rest_;  // the point minus the last centre

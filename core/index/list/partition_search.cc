@@ -29,8 +29,8 @@ float first_limit(std::span<const float> values) {
 
 // A search for less than the lowest measured recall gives up ranks in proportion to its misses.
 double share_of_ranks(float recall) {
-    return std::min(1.0, (1.0 - ReachCurve::recalls[0]) /
-                             (1.0 - std::clamp(recall, kRecallMin, ReachCurve::recalls[0])));
+    constexpr float kMeasuredMin = ReachCurve::recalls[0];
+    return (1.0 - kMeasuredMin) / (1.0 - std::clamp(recall, kRecallMin, kMeasuredMin));
 }
 
 // Estimates of centres are floats, so the limit allows for their rounding.
