@@ -3,6 +3,7 @@
 import random
 import resource
 import subprocess
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -20,11 +21,29 @@ def wait_for_reports(cluster, free_bytes):
                            for peer in node.send("GET", "/cluster").result["peers"].values()))
 
 
+def data_bytes(node):
+    with open(f"/proc/{node.process.pid}/statm", encoding="ascii") as file:
+        return int(file.read().split()[5]) * resource.getpagesize()
+
+
+def wait_for_rest(node):
+    """After a large write, background work takes and frees tens of megabytes, which would move a limit of memory."""
+    def state():
+        with open(f"/proc/{node.process.pid}/io", encoding="ascii") as file:
+            written = int(dict(line.split(": ") for line in file)["wchar"])
+        return data_bytes(node), written >> 20
+
+    def is_steady():
+        before = state()
+        time.sleep(1.5)
+        return state() == before
+
+    wait_until(lambda: node.send("GET", "/collections/c").result["status"] == "green" and is_steady())
+
+
 def leave_memory(cluster, size):
     for node in cluster.nodes.values():
-        with open(f"/proc/{node.process.pid}/statm", encoding="ascii") as file:
-            used = int(file.read().split()[5]) * resource.getpagesize()
-        resource.prlimit(node.process.pid, resource.RLIMIT_DATA, (used + size, resource.RLIM_INFINITY))
+        resource.prlimit(node.process.pid, resource.RLIMIT_DATA, (data_bytes(node) + size, resource.RLIM_INFINITY))
     wait_for_reports(cluster, size)
 
 
@@ -76,6 +95,7 @@ def many_points_and_shards_count_for_the_cost_of_a_write(folder):
         cluster.create(**settings)
         for first in range(0, 300_000, 50_000):
             upsert("c", range(first, first + 50_000), {"n": first, "until": "2001-01-01"} if first < 100_000 else {})
+        wait_for_rest(node)
         leave_memory(cluster, 70 << 20)
         large = {"payload": {"text": "x" * 130_000}, "filter": {}}
         assert is_refused(node.send("POST", "/collections/shards/points/payload", large), b"select fewer points")
