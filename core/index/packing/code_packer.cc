@@ -1,6 +1,7 @@
 #include "core/index/packing/code_packer.h"
 
 #include <algorithm>
+#include <bit>
 #include <cmath>
 #include <cstring>
 
@@ -23,6 +24,38 @@ float sum_of_products(const float* a, const float* b, size_t size) {
     return sum;
 }
 
+// Product quantisation, which only older files have.
+bool is_product(Packing packing) {
+    return packing > Packing::bits4 && static_cast<int>(packing) <= 8;
+}
+
+// Chooses each byte so that it and its parity byte agree best with the signs of their 16 values.
+// Returns the product of the values with these signs.
+float pack_with_parities(std::span<const float> values, uint8_t* out) {
+    const size_t bytes = values.size() / 16;
+    float product = 0;
+    for (size_t i = 0; i < bytes; ++i) {
+        float sums[2][256] = {};  // by half: of the values whose bits are set in the index
+        for (size_t k = 0; k < 16; ++k) {
+            float* const own = sums[k / 8];
+            const size_t bit = size_t{1} << k % 8;
+            for (size_t lower = 0; lower < bit; ++lower)
+                own[bit + lower] = own[lower] + values[i + k * bytes];
+        }
+        float best = 0;
+        out[i] = 0;
+        for (unsigned index = 1; index < 256; ++index) {
+            const auto byte = static_cast<uint8_t>(index);
+            const float sum =
+                sums[0][byte] + sums[1][byte ^ std::rotr(byte, 1) ^ std::rotr(byte, 3)];
+            out[i] = sum > best ? byte : out[i];
+            best = std::max(best, sum);
+        }
+        product += 2 * best - sums[0][255] - sums[1][255];
+    }
+    return product;
+}
+
 }  // namespace
 
 CodePacker::CodePacker(Packing packing, std::vector<uint8_t> parameters)
@@ -31,12 +64,13 @@ CodePacker::CodePacker(Packing packing, std::vector<uint8_t> parameters)
 }
 
 size_t CodePacker::parameter_bytes(Packing packing, size_t code_bytes) {
-    return packing == Packing::none ? 0 : code_bytes * (vector::codes::has_bits(packing) ? 1 : 256);
+    return packing == Packing::none ? 0 : code_bytes * (is_product(packing) ? 256 : 1);
 }
 
 size_t CodePacker::packed_bytes(Packing packing, size_t code_bytes) {
-    constexpr size_t kBitsOfTwo[] = {16, 2, 3, 4, 8, 8, 4, 2, 1, 1};  // for each two dimensions
-    return (vector::codes::has_bits(packing) ? sizeof(vector::codes::BitsHeader) : 0) +
+    constexpr size_t kBitsOfTwo[] = {16, 2, 3, 4, 8, 8, 4, 2, 1, 1, 1};  // for each two dimensions
+    return (packing == Packing::none || is_product(packing) ? 0
+                                                            : sizeof(vector::codes::BitsHeader)) +
            code_bytes / 16 * kBitsOfTwo[static_cast<size_t>(packing)];
 }
 
@@ -50,7 +84,7 @@ double CodePacker::oversampling() const {
 std::vector<CodePacker::Part> CodePacker::parts() const {
     switch (packing()) {
         case Packing::bits0_5:
-            return {{1, 0, dims_ / 2}};
+            return {{1, 0, dims_ / 2}, {1, dims_ / 2, dims_ / 2}};
         case Packing::bits1:
             return {{1, 0, dims_}};
         case Packing::bits1_5:
@@ -84,8 +118,9 @@ void CodePacker::pack(const uint8_t* code, uint8_t* packed, std::vector<float>& 
     header.squares = sum_of_products(scratch.data(), scratch.data(), dims_);
     const float deviation = std::sqrt(header.squares / static_cast<float>(dims_));
     uint8_t* out = packed + sizeof(header);
-    float product = 0;
-    for (const Part& part : parts()) {
+    const bool has_parities = packing_ == Packing::bits0_5;
+    float product = has_parities ? pack_with_parities(scratch, out) : 0;
+    for (const Part& part : has_parities ? std::vector<Part>() : parts()) {
         const size_t bytes = part.bytes();
         std::memset(out, 0, bytes);
         const int levels = 1 << part.bits;
@@ -121,7 +156,7 @@ void CodePacker::pack_query(const uint8_t* code, uint8_t* query,
     rotate(code, scratch);
     const float squares = sum_of_products(scratch.data(), scratch.data(), dims_);
     const std::vector<Part> parts = this->parts();
-    if (parts.size() == 2) {
+    if (packing_ == Packing::bits1_5) {
         for (size_t d = parts[1].first; d < dims_; ++d) scratch[d] *= kSecondHalf;
     }
     float largest = 0;
@@ -154,7 +189,7 @@ double CodePacker::reach(double code_distance, const uint8_t* query) const {
     // The standard deviation of the estimate of x * q, divided by |x| |q| / sqrt(dimensions).
     constexpr double kErrors[] = {0, 0.76, 0.56, 0.37, 0.11}, kDeviations = 3;
     const double error =
-        packing_ == Packing::bits0_5 ? 1.46 : kErrors[static_cast<size_t>(packing_)];
+        packing_ == Packing::bits0_5 ? 1.18 : kErrors[static_cast<size_t>(packing_)];
     vector::codes::BitsQuery facts;
     std::memcpy(&facts, query, sizeof(facts));
     const double squares = facts.base / 2;

@@ -6,7 +6,7 @@
 // each value to one of 2^bits levels with equal distances, which gives s. The product of x with the
 // rotated query q is estimated as (s * q) * (x * x) / (s * x). This estimate has no bias, because
 // the direction of the rounding error is random after the rotation (J. Gao and C. Long, "RaBitQ",
-// 2024).
+// 2024). With half a bit, s is the nearest word of an error-correcting code instead.
 //
 // The distances between a query and packed codes approximate the squared Euclidean distances
 // between the codes, also for graphs that use another distance, up to a constant for each query.

@@ -68,7 +68,7 @@ CodeDistances code_distances(CodeMeasure measure) {
 
 CodeDistances bits_distances(Packing packing) {
     return kernel_at(best_code_kernels().bits,
-                     packing == Packing::bits0_5 ? 1 : static_cast<size_t>(packing));
+                     packing == Packing::bits0_5 ? 5 : static_cast<size_t>(packing));
 }
 
 NeighbourDistances neighbour_distances(uint32_t bits) {

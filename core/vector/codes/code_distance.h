@@ -88,7 +88,7 @@ const SearchKernels& search_kernels();
 // The kernels of one target. Constant data, as ../kernels.h requires.
 struct CodeKernels {
     CodeDistances of[2];               // index: measure - 1
-    CodeDistances bits[4];             // index: packing - 1 (packing.h)
+    CodeDistances bits[5];             // index: packing - 1, then bits0_5 (packing.h)
     NeighbourDistances neighbours[2];  // index: bits per dimension - 1 (neighbours.h)
     NeighbourFields fields[2];         // the same
     Hadamard hadamard;

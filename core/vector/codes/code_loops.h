@@ -119,6 +119,29 @@ struct BitsSum<Simd, 0> {
                                    facts.second_bytes);
     }
 };
+// Half a bit per dimension.
+template <class Simd>
+struct BitsSum<Simd, -1> {
+    static uint32_t of(const BitsQuery& facts, const uint8_t* query, const uint8_t* row) {
+        const size_t apart =
+            (facts.first_bytes + kCodeLineBytes - 1) / kCodeLineBytes * kCodeLineBytes;
+        typename Simd::Sums sums = Simd::none();
+        for (size_t i = 0; i < facts.first_bytes; i += Simd::width) {
+            const typename Simd::Bytes bytes = Simd::load_any(row + i);
+            const auto bit = [bytes](int k) { return Simd::template field<1>(bytes, k % 8); };
+            const uint8_t* part = query + i;
+            typename Simd::Products stored = Simd::no_products(), parities = stored;
+#pragma GCC unroll 8
+            for (int k = 0; k < 8; ++k, part += apart) {
+                stored = Simd::add_products(stored, bit(k), Simd::load(part));
+                parities = Simd::add_products(parities, bit(k) ^ bit(k + 1) ^ bit(k + 3),
+                                              Simd::load(part + 8 * apart));
+            }
+            sums = Simd::widen(Simd::widen(sums, stored), parities);
+        }
+        return Simd::total(sums);
+    }
+};
 
 template <class Simd, int bits>
 void score_bits(const uint8_t* query, const uint8_t* const* rows, size_t count, size_t bytes,
@@ -126,7 +149,13 @@ void score_bits(const uint8_t* query, const uint8_t* const* rows, size_t count, 
     BitsQuery facts;
     __builtin_memcpy(&facts, query, sizeof(facts));
     constexpr float kMost = 1073741760.0F;  // the largest float below 2^30, see CandidatePool
-    for (size_t i = 0; i < count; ++i) prefetch_code(rows[i], bytes);
+    // Codes are not aligned, and the last load ends beyond one.
+    const size_t loaded =
+        (bytes - sizeof(BitsHeader) + Simd::width - 1) / Simd::width * Simd::width;
+    for (size_t i = 0; i < count; ++i) {
+        prefetch_code(rows[i], sizeof(BitsHeader) + loaded);
+        __builtin_prefetch(rows[i] + sizeof(BitsHeader) + loaded - 1);
+    }
     for (size_t i = 0; i < count; ++i) {
         BitsHeader code;
         __builtin_memcpy(&code, rows[i], sizeof(code));
@@ -143,17 +172,18 @@ void score_bits(const uint8_t* query, const uint8_t* const* rows, size_t count, 
 }  // namespace
 }  // namespace grape::vector::codes
 
-#define GRAPE_CODE_KERNELS(Simd, Lookup)                                                          \
-    {                                                                                             \
-        {kCodeKernel<Simd, CodeSquares>, kCodeKernel<Simd, CodeDifferences>},                     \
-            {score_bits<Simd, 1>, score_bits<Simd, 0>, score_bits<Simd, 2>, score_bits<Simd, 4>}, \
-            {kNeighbourKernel<Lookup, 1>, kNeighbourKernel<Lookup, 2>},                           \
-            {choose_fields<1>, choose_fields<2>}, hadamard<Lookup>,                               \
-            {encode_values<Lookup>,                                                               \
-             make_tables<Lookup>,                                                                 \
-             scale_to_tables<Lookup>,                                                             \
-             subtract_floats,                                                                     \
-             {insert_entries<Lookup, 16>, insert_entries<Lookup, 32>},                            \
-             Lookup::width > 16 ? insert_long<Lookup> : nullptr,                                  \
-             gather_codes<Lookup>},                                                               \
+#define GRAPE_CODE_KERNELS(Simd, Lookup)                                                         \
+    {                                                                                            \
+        {kCodeKernel<Simd, CodeSquares>, kCodeKernel<Simd, CodeDifferences>},                    \
+            {score_bits<Simd, 1>, score_bits<Simd, 0>, score_bits<Simd, 2>, score_bits<Simd, 4>, \
+             score_bits<Simd, -1>},                                                              \
+            {kNeighbourKernel<Lookup, 1>, kNeighbourKernel<Lookup, 2>},                          \
+            {choose_fields<1>, choose_fields<2>}, hadamard<Lookup>,                              \
+            {encode_values<Lookup>,                                                              \
+             make_tables<Lookup>,                                                                \
+             scale_to_tables<Lookup>,                                                            \
+             subtract_floats,                                                                    \
+             {insert_entries<Lookup, 16>, insert_entries<Lookup, 32>},                           \
+             Lookup::width > 16 ? insert_long<Lookup> : nullptr,                                 \
+             gather_codes<Lookup>},                                                              \
     }

@@ -18,10 +18,10 @@ enum class Packing : uint8_t {
     bits1_5 = 2,
     bits2 = 3,
     bits4 = 4,
-    // 5 to 8 were product quantisation. Searches of such a graph use its unpacked codes.
-    bits0_5 = 9,  // 1 bit for the first half of the dimensions
+    // 5 to 9 are only in older files. Searches of such a graph use its unpacked codes.
+    bits0_5 = 10,
 };
-inline constexpr uint8_t kPackingMax = 9;
+inline constexpr uint8_t kPackingMax = 10;
 
 inline bool has_bits(Packing packing) {
     return (packing != Packing::none && packing <= Packing::bits4) || packing == Packing::bits0_5;
@@ -30,7 +30,8 @@ inline bool has_bits(Packing packing) {
 // A code packed to bits starts with two f32 values, followed by one field per dimension. Fields of
 // equal size are interleaved: byte i of `bytes` holds fields i, i + bytes, i + 2 * bytes ...,
 // lowest bits first. With bits1_5, the first half of the dimensions has 2 bits each, the rest 1
-// bit.
+// bit. With bits0_5, each dimension has 1 bit, but only the first half is stored. The second half
+// consists of its *parity bytes*: bit k of one is the XOR of bits k, k + 1 and k + 3, modulo 8.
 struct BitsHeader {
     float squares = 0;  // squared length of the vector
     float factor = 0;   // converts products with the fields to products with the vector

@@ -28,7 +28,7 @@ TEST(PackedGraph, finds_most_of_the_nearest) {
             const auto segment =
                 files.open(files.write(build_graph(vectors, packed_by(packing))), vectors.shape);
             ASSERT_TRUE(segment->verify().ok());
-            EXPECT_GE(tester.recall(*segment, 10), packing == Packing::bits0_5 ? 0.8 : 0.9);
+            EXPECT_GE(tester.recall(*segment, 10), packing == Packing::bits0_5 ? 0.85 : 0.9);
             EXPECT_GE(tester.recall(*segment, 100), 0.95);
             const auto more = [](GraphQuery& query) { query.codes.oversampling = 40; };
             EXPECT_GE(tester.recall(*segment, 10, more), 0.97);
@@ -36,9 +36,28 @@ TEST(PackedGraph, finds_most_of_the_nearest) {
     }
 }
 
+// The share of a code's squared length that its signs explain. Half of the signs alone give 0.32.
+TEST(PackedGraph, half_a_bit_keeps_two_fifths_of_a_code) {
+    std::mt19937 random(1);
+    for (const size_t bytes : {64u, 384u, 1536u}) {
+        const packing::CodePacker packer(Packing::bits0_5, std::vector<uint8_t>(bytes, 64));
+        std::vector<uint8_t> code(bytes), packed(bytes);
+        std::vector<float> scratch;
+        double share = 0;
+        for (int round = 0; round < 100; ++round) {
+            for (uint8_t& each : code) each = static_cast<uint8_t>(random() % 128);
+            packer.pack(code.data(), packed.data(), scratch);
+            vector::codes::BitsHeader header;
+            std::memcpy(&header, packed.data(), sizeof(header));
+            share += header.squares / (header.factor * header.factor) / static_cast<double>(bytes);
+        }
+        EXPECT_NEAR(share / 100, 0.42, 0.02) << bytes;
+    }
+}
+
 TEST(PackedGraph, is_smaller) {
     const size_t code_bytes = 1536;
-    const size_t sizes[] = {1536, 200, 296, 392, 776, 768, 384, 192, 96, 104};
+    const size_t sizes[] = {1536, 200, 296, 392, 776, 768, 384, 192, 96, 104, 104};
     for (const Packing packing : kPackings) {
         EXPECT_EQ(packing::CodePacker::packed_bytes(packing, code_bytes),
                   sizes[static_cast<int>(packing)]);
@@ -118,15 +137,17 @@ TEST(PackedGraph, continues_as_a_graph_with_another_packing) {
     }
 }
 
-// Gives a section the product quantisation of earlier versions, with zeros for its own parts.
-std::string as_product(const std::string& content, const GraphShape& shape, uint32_t packing) {
+// Gives a section a packing of earlier versions, with zeros for its own parts.
+std::string with_old_packing(const std::string& content, const GraphShape& shape,
+                             uint32_t packing) {
     GraphHeader header;
     EXPECT_TRUE(decode_header(base::as_bytes(content), &header));
     const GraphLayout from(header, shape);
     header.packing = packing;
     const GraphLayout to(header, shape);
-    EXPECT_EQ(to.block.code_bytes, shape.code_bytes() >> (packing - 4));
-    EXPECT_GE(to.rows - to.packer, 256 * shape.code_bytes());
+    const size_t bytes = shape.code_bytes();
+    EXPECT_EQ(to.block.code_bytes, packing == 9 ? 8 + bytes / 16 : bytes >> (packing - 4));
+    EXPECT_EQ((to.rows - to.packer) / bytes, packing == 9 ? 1u : 256u);
     std::string out = encode_header(header);
     const auto copy = [&](uint64_t place, uint64_t first, uint64_t end) {
         out.resize(static_cast<size_t>(place));
@@ -143,13 +164,13 @@ std::string as_product(const std::string& content, const GraphShape& shape, uint
     return out;
 }
 
-TEST(PackedGraph, with_product_quantisation_is_searched_unpacked_and_continues_with_bits) {
+TEST(PackedGraph, with_an_old_packing_is_searched_unpacked_and_continues_with_bits) {
     const TestVectors vectors = make_vectors(graph_shape(70), 1000, 7);
     GraphFiles files;
     const std::string content =
         files.content(files.write(build_graph(vectors, packed_by(Packing::bits1))));
-    for (uint32_t packing = 5; packing <= 8; ++packing) {
-        const std::string old = as_product(content, vectors.shape, packing);
+    for (uint32_t packing = 5; packing <= 9; ++packing) {
+        const std::string old = with_old_packing(content, vectors.shape, packing);
         const auto segment = files.open(files.write_raw(old, {0, old.size()}), vectors.shape);
         ASSERT_TRUE(segment != nullptr && segment->verify().ok());
         EXPECT_EQ(segment->codes_name(), "bytes");

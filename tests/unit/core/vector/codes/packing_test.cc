@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include <bit>
 #include <cmath>
 #include <cstring>
 #include <random>
@@ -53,6 +54,8 @@ struct Fields {
 
 std::vector<Fields> fields_of(Packing packing, uint32_t dims) {
     switch (packing) {
+        case Packing::bits0_5:
+            return {{1, dims / 16}, {1, dims / 16}};
         case Packing::bits1:
             return {{1, dims / 8}};
         case Packing::bits1_5:
@@ -72,7 +75,7 @@ TEST(BitsDistances, every_target_gives_the_same) {
     std::mt19937_64 random(2);
     int targets = 0;
     for (const Packing packing :
-         {Packing::bits1, Packing::bits1_5, Packing::bits2, Packing::bits4}) {
+         {Packing::bits0_5, Packing::bits1, Packing::bits1_5, Packing::bits2, Packing::bits4}) {
         for (uint32_t dims = 64; dims <= 1024; dims += 64) {
             const std::vector<Fields> parts = fields_of(packing, dims);
             std::vector<QueryLine> query(1);
@@ -86,6 +89,7 @@ TEST(BitsDistances, every_target_gives_the_same) {
             std::memcpy(row.data(), &header, sizeof(header));
             int64_t sum = 0;
             const uint8_t* at = row.data() + sizeof(header);
+            std::vector<uint8_t> parities;
             for (const Fields& part : parts) {
                 for (uint32_t shift = 0; shift < 8; shift += part.bits) {
                     std::vector<uint8_t> bytes(line_up(part.bytes));
@@ -99,7 +103,9 @@ TEST(BitsDistances, every_target_gives_the_same) {
                         std::memcpy(query.emplace_back().bytes, bytes.data() + i, kCodeLineBytes);
                     }
                 }
-                at += part.bytes;
+                for (const uint8_t byte : std::vector(at, at + part.bytes))
+                    parities.push_back(byte ^ std::rotr(byte, 1) ^ std::rotr(byte, 3));
+                at = packing == Packing::bits0_5 ? parities.data() : at + part.bytes;
             }
             const double expected = 3e6 + 2e6 - 1.5 * (0.7 * static_cast<double>(sum) + 50);
             uint32_t first = 0;
@@ -120,7 +126,6 @@ TEST(BitsDistances, every_target_gives_the_same) {
     }
     EXPECT_GE(targets, 1);
     EXPECT_EQ(bits_distances_for(CodeTarget::scalar, Packing::none), nullptr);
-    EXPECT_EQ(bits_distances(Packing::bits0_5), bits_distances(Packing::bits1));
 }
 
 TEST(BitsDistances, damaged_codes_give_some_distance) {

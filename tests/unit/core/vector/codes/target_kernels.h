@@ -19,7 +19,8 @@ inline CodeDistances code_distances_for(CodeTarget target, CodeMeasure measure) 
 }
 
 inline CodeDistances bits_distances_for(CodeTarget target, Packing packing) {
-    return kernel_for(target, &CodeKernels::bits, static_cast<size_t>(packing));
+    return kernel_for(target, &CodeKernels::bits,
+                      packing == Packing::bits0_5 ? 5 : static_cast<size_t>(packing));
 }
 
 inline NeighbourDistances neighbour_distances_for(CodeTarget target, uint32_t bits) {
