@@ -28,6 +28,13 @@ Patience patience_for(float recall) {
     return kSteps[ReachCurve::step_of(recall)];
 }
 
+// Entries are aligned to 16 bytes, so most sizes can end in a further line.
+void prefetch_entry(const uint8_t* entry, size_t bytes) {
+    constexpr size_t kLine = vector::codes::kCodeLineBytes;
+    for (size_t at = 0; at < bytes; at += kLine) __builtin_prefetch(entry + at, 0, 2);
+    __builtin_prefetch(entry + bytes - 1, 0, 2);
+}
+
 }  // namespace
 
 uint64_t rows_compared(uint64_t rows, uint64_t results, float recall) {
@@ -101,7 +108,7 @@ void ListSearch::take_selected(const Cell& cell, const uint8_t* entries, size_t 
         for (; word != 0; word &= word - 1) {
             entries_.push_back(
                 entries + (at - cell.first + static_cast<size_t>(std::countr_zero(word))) * bytes);
-            __builtin_prefetch(entries_.back(), 0, 2);
+            prefetch_entry(entries_.back(), bytes);
         }
     }
 }
@@ -131,7 +138,7 @@ Status ListSearch::take_passing(const Cell& cell, const uint8_t* entries, size_t
         for (const uint32_t i : std::span(found, size)) {
             if (has_unused && lists_.entry_of(row_at(i)) != cell.first + i) continue;
             entries_.push_back(entries + i * bytes);
-            __builtin_prefetch(entries_.back(), 0, 2);
+            prefetch_entry(entries_.back(), bytes);
         }
     }
     return {};
