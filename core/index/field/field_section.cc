@@ -11,6 +11,34 @@ namespace grape::index::field {
 using base::Result;
 using base::Status;
 
+namespace {
+
+constexpr std::string_view kBadOffsets = "offsets are not ascending or out of range";
+
+// Consecutive keys, from the ordinal `first` on.
+struct KeyRun {
+    size_t key_bytes = 0, offset_bytes = 0;  // keys of a fixed size have no offsets
+    uint32_t first = 0;
+    const uint8_t* offsets = nullptr;
+    PartSpan all = {};
+
+    uint64_t offset_of(uint32_t ordinal) const {
+        if (key_bytes != 0) return uint64_t{ordinal} * key_bytes;
+        const uint8_t* const at = offsets + (ordinal - first) * offset_bytes;
+        return offset_bytes == 4 ? base::load_le<uint32_t>(at) : base::load_le<uint64_t>(at);
+    }
+    // `bytes` are those of `all`. Returns nothing if the offsets of the key lie outside.
+    std::optional<std::string_view> key(uint32_t ordinal, const uint8_t* bytes) const {
+        const PartSpan span{offset_of(ordinal), offset_of(ordinal + 1)};
+        if (span.begin < all.begin || span.begin > span.end || span.end > all.end)
+            return std::nullopt;
+        return base::as_text(
+            base::Bytes(bytes + (span.begin - all.begin), static_cast<size_t>(span.size())));
+    }
+};
+
+}  // namespace
+
 Status FieldSection::damaged(std::string_view what) const {
     *damaged_ = true;
     return Status::make_corrupt("file ", blob_->identity().file_number,
@@ -106,14 +134,35 @@ Result<uint32_t> FieldSection::lower_bound(std::string_view wanted) const {
                          [](const Fence& fence, std::string_view key) { return fence.key < key; });
     uint32_t low = after == fences_.begin() ? 0 : std::prev(after)->ordinal + 1;
     uint32_t high = after == fences_.end() ? value_count() : after->ordinal;
+    // Reads single keys, until two reads can get all that are left.
+    constexpr uint64_t kRunKeysMax = 512, kRunBytesMax = 8192;
+    KeyRun run{key_width(header_.kind), key_table_.width()};
+    HeldBytes offsets, keys;
     while (low < high) {
+        if (high - low <= kRunKeysMax) {
+            if (run.key_bytes == 0) {
+                GRAPE_TRY(hold(key_table_.at + run.offset_bytes * uint64_t{low},
+                               run.offset_bytes * (high - low + 1), offsets));
+            }
+            run.first = low;
+            run.offsets = offsets.data;
+            run.all = {run.offset_of(low), run.offset_of(high)};
+            if (run.all.begin > run.all.end ||
+                (run.key_bytes == 0 && run.all.end > key_table_.total))
+                return damaged(kBadOffsets);
+            if (run.all.size() <= kRunBytesMax) break;
+        }
         const uint32_t middle = low + (high - low) / 2;
         GRAPE_ASSIGN(const HeldKey held, key(middle));
-        if (held.key() < wanted) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
+        held.key() < wanted ? low = middle + 1 : high = middle;
+    }
+    if (low < high && run.all.size() != 0)
+        GRAPE_TRY(hold(keys_at_ + run.all.begin, run.all.size(), keys));
+    while (low < high) {
+        const uint32_t middle = low + (high - low) / 2;
+        const std::optional<std::string_view> found = run.key(middle, keys.data);
+        if (!found) return damaged(kBadOffsets);
+        *found < wanted ? low = middle + 1 : high = middle;
     }
     return low;
 }
@@ -348,7 +397,7 @@ Status FieldSection::read_offsets(const OffsetTable& table, uint64_t first, size
         out[i] = width == 4 ? base::load_le<uint32_t>(from + 4 * i)
                             : base::load_le<uint64_t>(from + 8 * i);
         if (out[i] > table.total || (i > 0 && out[i] < out[i - 1])) {
-            return damaged("offsets are not ascending or out of range");
+            return damaged(kBadOffsets);
         }
     }
     return {};
@@ -367,7 +416,7 @@ Result<PartSpan> FieldSection::read_span(const OffsetTable& table, uint64_t firs
     if (!is_one) GRAPE_TRY(hold(table.at + width * last, width, held));
     span.end = load(held.data + (is_one ? width : 0));
     if (span.begin > span.end || span.end > table.total) {
-        return damaged("offsets are not ascending or out of range");
+        return damaged(kBadOffsets);
     }
     return span;
 }

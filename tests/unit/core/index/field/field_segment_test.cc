@@ -3,6 +3,7 @@
 #include "core/index/field/field_segment.h"
 
 #include <random>
+#include <set>
 #include <thread>
 
 #include "tests/unit/core/index/field/field_fixture.h"
@@ -209,6 +210,31 @@ TEST_F(FieldSegmentTest, narrows_searches_by_fences) {
     }
     EXPECT_EQ(find(prefix_range("key " + std::string(9, '5'))), Rows{5000});
     EXPECT_LT(segment_->section().heap_bytes() - segment_->section().blob().heap_bytes(), 16384u);
+}
+
+// Long keys are no fences, so these searches begin with all keys.
+TEST_F(FieldSegmentTest, finds_the_place_of_any_key_among_keys_of_any_size) {
+    std::mt19937 random(1);
+    for (const size_t size_max : {3u, 12u, 300u, 20000u}) {
+        const auto draw = [&] {
+            std::string key(random() % (size_max + 1), 'a');
+            for (char& each : key) each = static_cast<char>('a' + random() % 4);
+            return key;
+        };
+        std::set<std::string> keys;
+        for (size_t i = 0; i < (size_max > 1000 ? 100 : 3000); ++i) keys.insert(draw());
+        std::vector<std::string> fields;
+        for (const std::string& key : keys) fields.push_back('"' + key + '"');
+        make(type_of(FieldKind::keyword), fields);
+        std::vector<std::string> wanted(keys.begin(), keys.end());
+        for (int i = 0; i < 200; ++i) wanted.push_back(draw());
+        const std::vector<std::string> sorted(keys.begin(), keys.end());
+        for (const std::string& key : wanted) {
+            ASSERT_EQ(*segment_->section().lower_bound(key),
+                      std::ranges::lower_bound(sorted, key) - sorted.begin())
+                << size_max;
+        }
+    }
 }
 
 // A flush drops entries that fail the test and keeps only the last of the others for each row.
