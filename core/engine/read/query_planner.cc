@@ -234,7 +234,7 @@ Result<query::RowFilter*> QueryPlanner::prepare_filter(const request::FilterPtr&
         GRAPE_ASSIGN(prepared, reader_.filter(filter, may_defer));
         const uint64_t bytes = 2 * reader_.shard().live_rows().heap_bytes();
         GRAPE_TRY(reader_.take_memory(bytes));
-        prepared_bytes_ += bytes;
+        filter_bytes_ += bytes;
     }
     if (!may_defer) prepared->complete();
     GRAPE_TRY(prepared->status());

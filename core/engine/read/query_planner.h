@@ -24,12 +24,13 @@ class QueryPlanner {
           view_(view),
           reader_(reader),
           seed_(services.clock->monotonic_us()) {}
+    ~QueryPlanner() { reader_.give_back_memory(filter_bytes_); }
 
     // Planning a request again gives the same random samples, also with a higher limit. The filters
     // of all requests must outlive this object.
     base::Result<query::Stage> plan(const request::QueryPoints& request);
     // Memory for the examples and filters of all stages so far.
-    uint64_t prepared_bytes() const { return prepared_bytes_; }
+    uint64_t prepared_bytes() const { return prepared_bytes_ + filter_bytes_; }
     // Number of payloads that the filters read; nothing if there is no filter.
     std::optional<uint64_t> payload_reads() const;
 
@@ -57,8 +58,8 @@ class QueryPlanner {
     uint64_t samples_ = 0;                    // number of random samples in the current request
     std::vector<request::FilterPtr> joined_;  // filters of stages inside others
     std::map<const query::Filter*, std::unique_ptr<query::RowFilter>> filters_;
-    uint64_t prepared_bytes_ = 0;
-    uint64_t example_bytes_ = 0;  // of the current request
+    uint64_t prepared_bytes_ = 0, filter_bytes_ = 0;  // the reader has reserved the second
+    uint64_t example_bytes_ = 0;                      // of the current request
 };
 
 }  // namespace grape::engine::read

@@ -18,6 +18,8 @@ namespace {
 // Maximum memory for the query vectors and filters that are prepared at the same time. A filter
 // takes two bits per row of the shard, so a small batch request could otherwise need gigabytes.
 constexpr uint64_t kPreparedBytesMax = 64u << 20;
+// Less stays in the CPU's cache until the searches run. A few of them may share a scan, though.
+constexpr uint64_t kCachedBytesMax = 256u << 10, kSearchesOfPartMin = 8;
 
 // If the first page of a search without prefetches is exact, all pages can be, without rounds.
 // Makes the stage exact in this case, and returns true.
@@ -59,7 +61,7 @@ class SearchBatch {
         uint64_t skipped = 0;  // hits of `result` before the page
     };
 
-    // Runs the next searches of one collection, as many as fit into kPreparedBytesMax.
+    // Runs the next searches of one collection, as many as fit into the limits above.
     Status run_part();
     // Adds the stage of the last search to `stages`, or runs it now if it needs rounds.
     Status start(const query::StageSource& source, std::vector<query::Stage>& stages);
@@ -112,14 +114,24 @@ Status SearchBatch::run_part() {
     const size_t first = searches_.size();
     const std::string& collection = requests_[first].collection;
     failed_ = first;
-    GRAPE_ASSIGN(const std::shared_ptr<const ShardReader> reader,
-                 ShardReader::open(services_, view_, collection));
+    std::shared_ptr<const ShardReader> reader;
+    // The parts of one collection share the limit on their memory.
+    if (first != 0 && requests_[first - 1].collection == collection) {
+        reader = searches_.back().reader;
+    } else {
+        GRAPE_ASSIGN(reader, ShardReader::open(services_, view_, collection));
+    }
     query::StageSource source = stage_source(services_, reader->shard());
     source.for_each_part = on_threads(services_, reader->shard(), threads_);
     std::vector<query::Stage> stages;
+    const uint64_t bytes_max = std::min(kPreparedBytesMax, services_.bytes_for_request() / 4);
     uint64_t bytes = 0;
     for (const request::QueryPoints& request : requests_.subspan(first)) {
-        if (bytes >= kPreparedBytesMax || request.collection != collection) break;
+        if (bytes > bytes_max || request.collection != collection) break;
+        // Threads and exact searches gain more from large parts.
+        if (bytes > kCachedBytesMax && stages.size() >= kSearchesOfPartMin && threads_ <= 1 &&
+            !request.params.exact)
+            break;
         failed_ = searches_.size();
         searches_.push_back({reader, std::make_unique<QueryPlanner>(services_, view_, *reader)});
         GRAPE_TRY(start(source, stages));

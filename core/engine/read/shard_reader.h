@@ -42,6 +42,11 @@ class ShardReader {
     base::Status take_memory(uint64_t bytes) const {
         return memory_ == nullptr ? base::Status() : memory_->grow(bytes, "reply");
     }
+    void give_back_memory(uint64_t bytes) const {
+        if (memory_ == nullptr) return;
+        GRAPE_DCHECK(bytes <= memory_->bytes());
+        memory_->release(memory_->bytes() - std::min(bytes, memory_->bytes()));
+    }
 
   private:
     ShardReader(const snapshot::Services& services, const ReadView& view,

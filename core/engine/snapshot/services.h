@@ -70,9 +70,12 @@ struct Services {
     // For a build that a request waits for.
     uint32_t build_threads() const;
     bool memory_is_limited() const { return request_memory.limited(); }
+    uint64_t bytes_for_request() const {
+        return node_memory != nullptr ? node_memory->bytes_max() / 2 : request_bytes_max;
+    }
     base::MemoryHold hold_for_request() const {
-        return node_memory != nullptr ? base::MemoryHold(*node_memory, node_memory->bytes_max() / 2)
-                                      : base::MemoryHold(request_memory, request_bytes_max);
+        return base::MemoryHold(node_memory != nullptr ? *node_memory : request_memory,
+                                bytes_for_request());
     }
     template <typename... Parts>
     void warn(const Collection& collection, const Parts&... parts) const {

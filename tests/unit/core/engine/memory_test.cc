@@ -97,6 +97,34 @@ TEST(Memory, a_reply_that_does_not_fit_is_refused) {
     EXPECT_EQ(database.run(few).substr(0, 10), R"({"points":)");
 }
 
+// The filters of each batch take 5 MB in all, and a request may have 2 MiB.
+TEST(Memory, a_batch_needs_memory_only_for_the_filters_that_are_in_use) {
+    TemporaryDirectory directory;
+    TestDatabase database(directory.path() + "/db", {}, false, kBudget);
+    make_collection(database, "cached");
+    for (uint64_t at = 0; at < 40'000; at += 1000) {
+        ASSERT_EQ(upsert(database, at, 1000), base::Code::ok);
+    }
+    const auto batch = [&](std::string_view ids, std::string_view options) {
+        std::string searches;
+        for (int i = 0; i < 500; ++i) {
+            searches +=
+                base::cat(i == 0 ? "" : ",", R"({"query": 0, "filter": {"must": {"has_id": [)", ids,
+                          1000 + i, "]}}, ", options, "}");
+        }
+        return database.run(base::cat(
+            R"({"query_batch_points": {"collection_name": "c", "searches": [)", searches, "]}}"));
+    };
+    for (const char* const options : {R"("limit": 1)", R"("params": {"exact": true})"}) {
+        const std::string found = batch("", options);
+        EXPECT_NE(found.find(R"({"id":1499,)"), std::string::npos) << found.substr(0, 200);
+    }
+    // The parts of a batch share the limit on its reply.
+    const std::string large = batch("1, 2, 3, 4, 5, 6, 7, 8, 9, ", R"("with_vector": true)");
+    EXPECT_NE(large.find("reply: needs too much memory"), std::string::npos)
+        << large.substr(0, 200);
+}
+
 // The budget allows 2 MiB of unflushed vectors; each large commit contains 5 MiB or more.
 TEST(Memory, a_commit_larger_than_the_limit_is_let_in_alone) {
     for (const bool background : {true, false}) {
