@@ -185,6 +185,22 @@ TEST(FastLayout, is_used_only_within_the_size_limit) {
     }
 }
 
+NeighbourFormat chosen_format(const BuiltGraph& graph, const TestVectors& vectors) {
+    recall::DistinctVectors distinct{
+        vectors.shape, {}, std::vector<uint32_t>(vectors.count(), 1), vectors.reader()};
+    for (uint32_t i = 0; i < vectors.count(); ++i) distinct.rows.push_back(TestVectors::row(i));
+    const auto never = [] { return false; };
+    return recall::choose_format(graph, distinct, *recall::draw_sample(distinct, never), never);
+}
+
+// With a rank of 48, searches with 2 bits are only a little faster.
+TEST(Tuning, takes_larger_codes_only_if_they_pay_for_their_size) {
+    for (const auto& [rank, bits] : {std::pair{12u, 1u}, {48u, 1u}, {200u, 2u}}) {
+        const TestVectors vectors = vectors_of_rank(graph_shape(200), 2100, rank);
+        EXPECT_EQ(chosen_format(build_graph(vectors), vectors).bits, bits) << rank;
+    }
+}
+
 TEST(Tuning, projects_vectors_of_low_rank_in_the_same_way_with_any_number_of_threads) {
     const TestVectors vectors = vectors_of_rank(graph_shape(768), 2100, 12);
     std::vector<std::string> contents;
@@ -193,12 +209,7 @@ TEST(Tuning, projects_vectors_of_low_rank_in_the_same_way_with_any_number_of_thr
         options.threads = threads;
         options.ef = 30;
         BuiltGraph graph = build_graph(vectors, options);
-        recall::DistinctVectors distinct{
-            vectors.shape, {}, std::vector<uint32_t>(2100, 1), vectors.reader()};
-        for (uint32_t i = 0; i < 2100; ++i) distinct.rows.push_back(TestVectors::row(i));
-        const auto never = [] { return false; };
-        graph.neighbours =
-            recall::choose_format(graph, distinct, *recall::draw_sample(distinct, never), never);
+        graph.neighbours = chosen_format(graph, vectors);
         EXPECT_EQ(graph.neighbours.projected_dims, 256u);
         GraphFiles files;
         contents.push_back(files.content(files.write(graph)));
