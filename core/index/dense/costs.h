@@ -20,6 +20,8 @@ struct Costs {
     // One row that a filter has to list first; one whose entry in the lists is looked up; and one
     // entry whose row is tested.
     static constexpr double completed_row = 1, looked_up_row = 14, tested_entry = 3.5;
+    // Finding the node of a row in the graph.
+    static constexpr double found_node = 70;
     // A search asks the cache for the entries of its rows if finding them costs more than this for
     // each entry of the lists.
     static constexpr double cached_entry = 0.4;

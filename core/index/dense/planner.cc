@@ -192,7 +192,8 @@ bool Planner::takes_all_listed() const {
                             list::rows_compared(matching(), wanted(), wish_.list_recall));
 }
 
-// Until the rows are selected, it assumes that they lie in few cells, and are listed like all rows.
+// Until the rows are selected, it assumes that they are listed like all rows, and spread over all
+// cells unless they are a tenant's.
 double Planner::cost_of_lists() const {
     const list::ListSet* const lists = indexes_.lists;
     if (lists == nullptr || lists->is_damaged() || has_damaged_partitions() || wanted() == 0 ||
@@ -203,9 +204,11 @@ double Planner::cost_of_lists() const {
                                  : all * std::min<uint64_t>(lists->listed(), indexes_.current) /
                                        indexes_.current;
     const auto others = static_cast<double>(all - std::min(all, rows));
-    const size_t cells =
-        lists->is_by_tenant() ? 1 : std::min<size_t>(rows, lists->parts()[0].file->cells().size());
-    const size_t groups = lists->is_by_tenant() ? 1 : lists->parts()[0].file->groups().size();
+    const list::ListFile& file = *lists->parts()[0].file;
+    const size_t groups = lists->is_by_tenant() ? 1 : file.groups().size();
+    const size_t cells = lists->is_by_tenant() || takes_all_listed()
+                             ? groups
+                             : std::min<size_t>(rows, file.cells().size());
     const auto [looking_up, testing] = costs_of_selecting();
     const double own =
         std::min(looking_up, testing) +
@@ -244,7 +247,8 @@ double Planner::cost_of(Method way) const {
         return expected_visits() * Costs::visit(*indexes_.graph) + cost_of_unindexed();
     return indexes_.graph->memory() == nullptr
                ? kImpossible
-               : rows * Costs::graph_code(*indexes_.graph) + cost_of_unindexed();
+               : rows * (Costs::found_node + Costs::graph_code(*indexes_.graph)) +
+                     cost_of_unindexed();
 }
 
 std::pair<double, Method> Planner::cheapest(Method except) const {

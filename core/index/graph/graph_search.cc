@@ -164,12 +164,16 @@ Status compare_rows(const GraphSegment& segment, const GraphQuery& query, const 
     if (query.deleted != nullptr && !query.deleted->empty()) {
         std::erase_if(found, [&](uint32_t node) { return query.deleted->test(node); });
     }
-    if (segment.linked_nodes() != segment.count()) {
-        for (uint32_t& node : found) node = segment.original_of(node);
-        std::erase(found, kNoNode);
-        std::ranges::sort(found);
-        found.erase(std::unique(found.begin(), found.end()), found.end());
+    // Copies have the code of their original, and zero nodes have none.
+    GRAPE_DCHECK(scratch.visited.nodes().empty());
+    const uint32_t linked = segment.linked_nodes();
+    for (const uint32_t node : found) {
+        const uint32_t original = node < linked ? kNoNode : segment.original_of(node);
+        if (original != kNoNode) scratch.visited.visit(original);
     }
+    std::erase_if(found,
+                  [&](uint32_t node) { return node >= linked || scratch.visited.contains(node); });
+    found.insert(found.end(), scratch.visited.nodes().begin(), scratch.visited.nodes().end());
     const auto all = [](uint32_t) { return true; };
     for (std::span<const uint32_t> rest(found); !rest.empty();) {
         GRAPE_TRY(query.stop.check());

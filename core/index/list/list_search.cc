@@ -49,6 +49,7 @@ ListSearch::ListSearch(const ListSet& lists, std::span<const uint32_t> rows, boo
       takes_all_(takes_all),
       selected_(std::make_shared<field::RowBitset>(lists.entries_of(rows, unlisted_))),
       rows_(rows.size() - unlisted_.size()) {
+    if (takes_all) ascending_ = selected_->list(selected_->count());
     add_selected_cells();
 }
 
@@ -101,15 +102,21 @@ void ListSearch::add_cell(const ListSet::Part& part, uint32_t number, uint32_t f
 }
 
 void ListSearch::take_selected(const Cell& cell, const uint8_t* entries, size_t bytes) {
+    const auto take = [&](size_t entry) {
+        entries_.push_back(entries + (entry - cell.first) * bytes);
+        prefetch_entry(entries_.back(), bytes);
+    };
+    if (takes_all_) {
+        for (auto at = std::ranges::lower_bound(ascending_, cell.first);
+             at != ascending_.end() && *at < cell.end; ++at)
+            take(*at);
+        return;
+    }
     const std::span<const uint64_t> words = selected_->words();
     for (uint32_t at = cell.first; at < cell.end; at = (at | 63) + 1) {
         uint64_t word = words[at / 64] >> at % 64;
         if (cell.end - at < 64) word &= (uint64_t{1} << (cell.end - at)) - 1;
-        for (; word != 0; word &= word - 1) {
-            entries_.push_back(
-                entries + (at - cell.first + static_cast<size_t>(std::countr_zero(word))) * bytes);
-            prefetch_entry(entries_.back(), bytes);
-        }
+        for (; word != 0; word &= word - 1) take(at + static_cast<size_t>(std::countr_zero(word)));
     }
 }
 
@@ -203,7 +210,8 @@ Status ListSearch::scan(std::span<Ranked> round, Candidates& candidates) {
             continue;
         const auto list =
             CodeList::gather(file.layout(), group.place->header, group.centre, entries_);
-        GRAPE_TRY(candidates.add(list, 0, &group.frame).status());
+        // A group that is one cell is scanned once, and needs no frame of its own.
+        GRAPE_TRY(candidates.add(list, 0, takes_all_ ? nullptr : &group.frame).status());
         entries_.clear();
         views.clear();
     }

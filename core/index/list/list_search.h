@@ -62,6 +62,7 @@ class ListSearch {
     std::vector<uint32_t> unlisted_;
     const std::shared_ptr<const field::RowBitset> selected_;  // entries
     const field::RowBitset* passing_ = nullptr;               // rows; used without `selected_`
+    std::vector<uint32_t> ascending_;  // with `takes_all_`: `selected_` as a list
     std::vector<Group> groups_;
     std::vector<Cell> cells_;    // ascending
     std::vector<Ranked> ranks_;  // by cell
