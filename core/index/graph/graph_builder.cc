@@ -69,6 +69,8 @@ Status check(const GraphShape& shape, const GraphBuildOptions& options, uint64_t
     if (options.ef == 0 || options.ef > kEfMax) {
         return Status::make_invalid("graph: ef: must be 1 to ", kEfMax);
     }
+    if (options.packing != vector::codes::Packing::none && !has_bits(options.packing))
+        return Status::make_invalid("graph: packing: must be 0 to 4, or 10");
     if (nodes == 0 || nodes >= kNoNode) {
         return Status::make_invalid("graph: must have 1 to ", kNoNode - 1, " nodes");
     }

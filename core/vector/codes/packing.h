@@ -43,8 +43,8 @@ struct BitsHeader {
 // distance = base + squares - factor * (per_product * sum(field * query byte) - shift)
 struct BitsQuery {
     float base = 0, per_product = 0, shift = 0;
-    uint32_t first_bytes = 0;  // size of the fields with more bits (all of them except for bits1_5)
-    uint32_t second_bytes = 0;  // bits1_5: size of the fields with 1 bit
+    uint32_t first_bytes = 0;   // size of the stored fields; bits1_5: of those with 2 bits
+    uint32_t second_bytes = 0;  // read only with bits1_5: size of the fields with 1 bit
 };
 
 // Rounds a number of bytes up to whole lines of 64 bytes.

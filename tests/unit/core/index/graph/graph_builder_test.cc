@@ -172,6 +172,7 @@ TEST(GraphBuilder, refuses_options_out_of_bounds) {
     EXPECT_EQ(code({.degree = 20}, 10), Code::invalid);
     EXPECT_EQ(code({.degree = 80}, 10), Code::invalid);
     EXPECT_EQ(code({.ef = 0}, 10), Code::invalid);
+    EXPECT_EQ(code({.packing = vector::codes::Packing{9}}, 10), Code::invalid);
 }
 
 // Reuses a graph of 4000 vectors after deleting a quarter of them and adding 2000 others.

@@ -2,6 +2,8 @@
 // search.
 #include "core/index/graph/graph_search.h"
 
+#include <set>
+
 #include "core/index/graph/beam_search.h"
 #include "tests/unit/core/index/graph/graph_tester.h"
 
@@ -99,6 +101,38 @@ TEST(GraphSearch, rows_that_are_known_are_compared_by_their_codes) {
         const auto answer = tester.search(*segment, 0, 4000, asked);
         EXPECT_EQ(answer.found.size(), nodes.size());
         EXPECT_EQ(answer.reply.visits, nodes.size());
+    }
+}
+
+// Vector i equals vector i % 100, so each of the 100 linked nodes has three copies.
+TEST(GraphSearch, known_rows_with_equal_vectors_share_one_comparison) {
+    TestVectors vectors = make_vectors(graph_shape(24), 100, 13);
+    BuiltGraph graph = build_graph(vectors);
+    const std::vector<uint8_t> distinct = vectors.stored;
+    for (int i = 0; i < 3; ++i)
+        vectors.stored.insert(vectors.stored.end(), distinct.begin(), distinct.end());
+    std::vector<BuiltGraph::Copy> copies;
+    for (uint32_t i = 100; i < 400; ++i)
+        copies.push_back({{TestVectors::row(i), i}, TestVectors::row(i % 100)});
+    graph.add_copies(copies);
+    GraphFiles files;
+    const auto segment = files.open(files.write(graph), vectors.shape);
+    for (const uint32_t part : {1u, 2u, 3u, 7u, 150u}) {
+        EveryThird test(part);
+        std::vector<uint32_t> rows, found;
+        std::set<uint32_t> originals;
+        for (uint32_t i = 0; i < 400; i += part) {
+            rows.push_back(TestVectors::row(i));
+            originals.insert(i % 100);
+        }
+        const auto answer = GraphTester(vectors).search(*segment, 0, 400, [&](GraphQuery& query) {
+            query.rows = &rows;
+            query.test = &test;
+        });
+        for (const Candidate& each : answer.found) found.push_back(each.row);
+        std::ranges::sort(found);
+        EXPECT_EQ(found, rows) << part;
+        EXPECT_EQ(answer.reply.visits, originals.size()) << part;
     }
 }
 
