@@ -42,6 +42,15 @@ bool make_exact_like_first_page(const query::StageSource& source, uint64_t limit
     return order->effort.exact;
 }
 
+// Scans of one part read the vectors only once.
+bool is_likely_to_scan(const query::StageSource& source, const query::Stage& stage) {
+    const auto* const order = std::get_if<query::ByDistance>(&stage.order);
+    if (order == nullptr) return false;
+    const query::SearchSpace space = source.space(order->field.number);
+    const float recall = order->effort.recall != 0 ? order->effort.recall : space.recall;
+    return order->effort.exact || recall >= 1 || !space.vectors.has_index();
+}
+
 // Runs searches, and reads their points after all of them are known.
 class SearchBatch {
   public:
@@ -128,9 +137,9 @@ Status SearchBatch::run_part() {
     uint64_t bytes = 0;
     for (const request::QueryPoints& request : requests_.subspan(first)) {
         if (bytes > bytes_max || request.collection != collection) break;
-        // Threads and exact searches gain more from large parts.
+        // Threads and scans gain more from large parts.
         if (bytes > kCachedBytesMax && stages.size() >= kSearchesOfPartMin && threads_ <= 1 &&
-            !request.params.exact)
+            !is_likely_to_scan(source, stages.back()))
             break;
         failed_ = searches_.size();
         searches_.push_back({reader, std::make_unique<QueryPlanner>(services_, view_, *reader)});
