@@ -58,7 +58,7 @@ class QueryPlanner {
     uint64_t samples_ = 0;                    // number of random samples in the current request
     std::vector<request::FilterPtr> joined_;  // filters of stages inside others
     std::map<const query::Filter*, std::unique_ptr<query::RowFilter>> filters_;
-    uint64_t prepared_bytes_ = 0, filter_bytes_ = 0;  // the reader has reserved the second
+    uint64_t prepared_bytes_ = 0, filter_bytes_ = 0;  // of examples; of filters, reserved
     uint64_t example_bytes_ = 0;                      // of the current request
 };
 

@@ -18,7 +18,7 @@ namespace {
 // Maximum memory for the query vectors and filters that are prepared at the same time. A filter
 // takes two bits per row of the shard, so a small batch request could otherwise need gigabytes.
 constexpr uint64_t kPreparedBytesMax = 64u << 20;
-// Less stays in the CPU's cache until the searches run. A few of them may share a scan, though.
+// A part with this many searches ends at this size, so that its filters stay in the CPU's cache.
 constexpr uint64_t kCachedBytesMax = 256u << 10, kSearchesOfPartMin = 8;
 
 // If the first page of a search without prefetches is exact, all pages can be, without rounds.
@@ -42,7 +42,7 @@ bool make_exact_like_first_page(const query::StageSource& source, uint64_t limit
     return order->effort.exact;
 }
 
-// Scans of one part read the vectors only once.
+// The searches of a part that scan all vectors share one pass over them.
 bool is_likely_to_scan(const query::StageSource& source, const query::Stage& stage) {
     const auto* const order = std::get_if<query::ByDistance>(&stage.order);
     if (order == nullptr) return false;
@@ -70,7 +70,7 @@ class SearchBatch {
         uint64_t skipped = 0;  // hits of `result` before the page
     };
 
-    // Runs the next searches of one collection, as many as fit into the limits above.
+    // Runs the next searches of one collection, up to kCachedBytesMax or kPreparedBytesMax.
     Status run_part();
     // Adds the stage of the last search to `stages`, or runs it now if it needs rounds.
     Status start(const query::StageSource& source, std::vector<query::Stage>& stages);

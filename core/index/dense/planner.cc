@@ -192,8 +192,8 @@ bool Planner::takes_all_listed() const {
                             list::rows_compared(matching(), wanted(), wish_.list_recall));
 }
 
-// Until the rows are selected, it assumes that they are listed like all rows, and spread over all
-// cells unless they are a tenant's.
+// Until the rows are selected, the estimate assumes that they are listed like all rows, and spread
+// over all cells unless they are a tenant's.
 double Planner::cost_of_lists() const {
     const list::ListSet* const lists = indexes_.lists;
     if (lists == nullptr || lists->is_damaged() || has_damaged_partitions() || wanted() == 0 ||

@@ -28,7 +28,7 @@ Patience patience_for(float recall) {
     return kSteps[ReachCurve::step_of(recall)];
 }
 
-// Entries are aligned to 16 bytes, so most sizes can end in a further line.
+// Entries are aligned to 16 bytes, so the last byte can lie in one more cache line.
 void prefetch_entry(const uint8_t* entry, size_t bytes) {
     constexpr size_t kLine = vector::codes::kCodeLineBytes;
     for (size_t at = 0; at < bytes; at += kLine) __builtin_prefetch(entry + at, 0, 2);
