@@ -208,6 +208,20 @@ def test_groups_of_near_copies_need_neither_floats_nor_a_high_ef():
         assert recall_of(points, queries, ef=20) >= 0.98
 
 
+def test_the_nearest_group_of_near_copies_is_found_from_afar():
+    rng = np.random.default_rng(1)
+    vectors = rng.normal(size=(533, 200))
+    stored = vectors[rng.integers(0, 333, 4000)] * (1 + rng.normal(size=(4000, 200)) / 1000)
+    with grapedb.open("db") as db:
+        for distance in ("Dot", "Manhattan"):
+            points = create(db, 200, distance, distance)
+            points.upsert(range(4000), stored.astype("float32"))
+            points.optimize()
+            assert graph_of(points)["codes"] == "floats" and graph_of(points)["method"] == "graph"
+            assert recall_of(points, vectors[333:].astype("float32")) >= 0.99, distance
+        check_shape(db, 7345)
+
+
 def test_nodes_on_the_way_do_not_replace_results_of_an_unindexed_filter():
     rng = np.random.default_rng(12)
     vectors = embeddings(rng, 12200, 48, 24).astype("float32")

@@ -215,6 +215,7 @@ base::Result<bool> Search::search_graph(bool by_rows) {
         query.ef = static_cast<uint32_t>(more);
         top_ = empty_;
         GRAPE_ASSIGN(reply, graph_search(graph, query, *source_.vectors.parts().graph->scratch));
+        if (reply.sight == Sight::crowded) break;  // more candidates do not change the first ones
     }
     if (!reply.complete) return false;
     const uint64_t needed = std::min(wanted(), matching());

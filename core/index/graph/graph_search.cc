@@ -9,6 +9,7 @@
 #include "core/index/graph/neighbour_search.h"
 #include "core/index/packing/missed_share.h"
 #include "core/vector/codes/code_encode.h"
+#include "core/vector/codes/wide_codes.h"
 
 namespace grape::index::graph {
 
@@ -312,11 +313,22 @@ BeamQuery prepare_query(const GraphSegment& segment, const GraphQuery& query, Be
     return {code, shape.code_bytes(), vector::codes::code_distances(shape.measure())};
 }
 
+// Whether the first few candidates have nearly equal distances, compared with their size and with
+// the distances of the others. Only floats are precise enough to tell.
+bool is_crowded(const CandidatePool& pool) {
+    constexpr size_t kGroupMin = 6;
+    using vector::codes::float_of_distance;
+    const float first = float_of_distance(pool.distance_at(0));
+    const float spread = float_of_distance(pool.distance_at(kGroupMin - 1)) - first;
+    return spread < std::min(first / 200, (float_of_distance(pool.bound()) - first) / 10);
+}
+
 GraphReply::Sight sight_of(const GraphSegment& segment, const CandidatePool& pool) {
     using enum GraphReply::Sight;
     // Fewer candidates are often this close together, even if the codes are fine.
     constexpr size_t kCandidatesMin = 40;
     if (pool.answers() < std::max(pool.capacity(), kCandidatesMin)) return clear;
+    if (segment.shape().has_floats && is_crowded(pool)) return crowded;
     size_t rank = 0;
     double tenth = 0;
     pool.each_answer([&](uint32_t distance, uint32_t) {

@@ -66,6 +66,9 @@ struct GraphReply {
     bool complete = false;
     enum class Sight : uint8_t {
         clear,
+        // The nearest candidates are near copies of each other, but not of the query. Such groups
+        // fill the pool, which leaves the search few ways to a nearer group.
+        crowded,
         // The codes could not tell the last candidate from the tenth, so nodes that were left out
         // may be as near as the results. Or packed codes are likely to hide more than `missed_max`.
         blurred,
