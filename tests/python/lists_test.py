@@ -76,6 +76,22 @@ def test_small_filters_find_their_rows_in_whatever_order_the_index_has_them():
                     assert {hit.id for hit in points.search(query, limit, filter=condition)} == set(wanted)
 
 
+def test_a_low_recall_saves_work_with_the_dot_product_and_is_reached():
+    dice = np.random.default_rng(5)
+    axes = dice.standard_normal((24, 64), np.float32)
+    items = (dice.standard_normal((20_000, 24)) @ axes + 1) * dice.lognormal(0, 0.3, (20_000, 1))
+    users = dice.standard_normal((300, 24), np.float32) @ axes
+    truth = np.argsort(-users @ items.T)[:, :10]
+    with grapedb.open("db") as db:
+        points = db.create_collection("c", 64, "dot", vector_index="partitions")
+        points.upsert(range(len(items)), items.astype(np.float32))
+        db.optimize()
+        low, high = (np.mean([np.isin(found, right) for found, right in
+                              zip(points.search_arrays(users, 10, recall=aim).ids, truth, strict=True)])
+                     for aim in (0.8, 0.9))
+        assert 0.8 <= low < high - 0.01 and high >= 0.9, (low, high)
+
+
 def test_only_recall_and_not_a_small_ef_lowers_the_aim_of_partitions_below_0_9():
     dice = np.random.default_rng(int(os.environ["GRAPE_SEED"]))
     with grapedb.open("db", background=False) as db:

@@ -37,13 +37,14 @@ class Probe {
 
     // Gives the pass over all partitions a good bound.
     Status start() {
-        std::vector<PartitionWalk::Near> left = centres();
+        const std::vector<float> values = walk_.estimate_centres();
+        std::vector<PartitionWalk::Near> left = numbered(values);
         if (kind_ == QueryKind::foreign) {
             const auto own = std::ranges::min_element(left);
             done_.push_back(own->second);
             left.erase(own);
         }
-        walk_.sort_nearest(left, 8);
+        PartitionWalk::sort_nearest(left, walk_.keys_of(values), 8);
         left.resize(std::min<size_t>(left.size(), 8));
         for (const PartitionWalk::Near& each : left) done_.push_back(each.second);
         return walk_.scan_round(left);
@@ -55,7 +56,7 @@ class Probe {
     Status finish(std::array<Needs, kKinds>& all) {
         GRAPE_TRY(walk_.candidates().finish());
         const double bound = walk_.candidates().bound();
-        const std::vector<PartitionWalk::Near> centres = this->centres();
+        const std::vector<PartitionWalk::Near> centres = numbered(walk_.estimate_centres());
         const std::span<const Estimate> hits = walk_.candidates().hits();
         for (const Candidate& result : top_.take()) {
             const auto hit = std::ranges::find(hits, result.row, &Estimate::item);
@@ -72,10 +73,9 @@ class Probe {
 
   private:
     static constexpr double kDeviations = 3.5;
-    std::vector<PartitionWalk::Near> centres() {
+    static std::vector<PartitionWalk::Near> numbered(std::span<const float> values) {
         std::vector<PartitionWalk::Near> out;
-        for (const float value : walk_.estimate_centres())
-            out.emplace_back(value, static_cast<uint32_t>(out.size()));
+        for (const float value : values) out.emplace_back(value, static_cast<uint32_t>(out.size()));
         return out;
     }
     static std::vector<uint8_t> encoded(const FlatShape& shape, std::span<const float> values) {

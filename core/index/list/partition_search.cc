@@ -41,14 +41,23 @@ double value_after(double start, double reach, double bound) {
     return reach < 0 ? std::numeric_limits<float>::lowest() : distance * distance * (1 + 1e-6);
 }
 
-// Returns the centres whose values pass the test, without a branch for each.
+// With the dot product, ranks set no limit. A search for less than the lowest measured recall
+// gives up reach instead: for twice the misses, as much as lies between the two lowest steps.
+double reach_for(const ReachCurve& curve, size_t step, float recall, bool is_dot) {
+    const double doublings = is_dot ? -std::log2(share_of_ranks(recall)) : 0;
+    const double reach = curve.reaches[step];
+    return std::max(reach / 2, reach - doublings * (curve.reaches[1] - curve.reaches[0]));
+}
+
+// Returns the centres whose keys pass the test, without a branch for each.
 template <typename Test>
-std::vector<PartitionWalk::Near> centres_if(std::span<const float> values, Test test) {
+std::vector<PartitionWalk::Near> centres_if(std::span<const float> values,
+                                            std::span<const float> keys, Test test) {
     std::vector<PartitionWalk::Near> out(values.size());
     size_t size = 0;
     for (uint32_t i = 0; i < values.size(); ++i) {
         out[size] = {values[i], i};
-        size += test(values[i]) ? 1U : 0U;
+        size += test(keys[i]) ? 1U : 0U;
     }
     out.resize(size);
     return out;
@@ -69,23 +78,21 @@ std::vector<float> PartitionWalk::estimate_centres() {
     values.reserve(index_.partitions());
     for (const CodeList& group : index_.centres()) candidates_.scanner().scan_all(group, 1, values);
     GRAPE_DCHECK(values.size() == index_.partitions());
+    // With the dot product, the best vectors are often far from the centres.
+    const double per_radius = candidates_.scanner().length() / 2;
+    dot_keys_.resize(is_dot_ ? values.size() : 0);
+    for (uint32_t i = 0; i < dot_keys_.size(); ++i)
+        dot_keys_[i] =
+            static_cast<float>(values[i] - per_radius * std::min(index_.radius(i), 1e30F));
     return values;
 }
 
-// With the dot product, the best vectors are often far from the centres.
-void PartitionWalk::sort_nearest(std::span<Near> all, size_t count) {
-    const auto sort = [&](const auto& value_of) {
-        const auto key_of = [&](const Near& near) {
-            return uint64_t{ordered_bits(value_of(near))} << 32 | near.second;
-        };
-        move_lowest_to_front(all, count, key_of);
-        std::ranges::sort(all.first(std::min(count, all.size())), {}, key_of);
+void PartitionWalk::sort_nearest(std::span<Near> all, std::span<const float> keys, size_t count) {
+    const auto key_of = [keys](const Near& near) {
+        return uint64_t{ordered_bits(keys[near.second])} << 32 | near.second;
     };
-    if (!index_.space().is_dot()) return sort([](const Near& near) { return near.first; });
-    sort([&](const Near& near) {
-        const double radius = std::min(index_.radius(near.second), 1e30F);
-        return static_cast<float>(near.first - candidates_.scanner().length() * radius / 2);
-    });
+    move_lowest_to_front(all, count, key_of);
+    std::ranges::sort(all.first(std::min(count, all.size())), {}, key_of);
 }
 
 Status PartitionWalk::scan_round(std::span<const Near> round) {
@@ -164,10 +171,10 @@ Status search_partitions(const ListFile& index, const FlatQuery& query, const Fi
         std::sqrt(std::max(1.0, static_cast<double>(results) / 10) / std::max(share, 1e-9));
     PartitionWalk walk(index, query, find, deviations_for(recall, results));
     const std::vector<float> values = walk.estimate_centres();
-    // Most centres never need a place in the order. With the dot product, it is not that of values.
-    float taken = index.space().is_dot() ? HUGE_VALF : first_limit(values);
+    const std::span<const float> keys = walk.keys_of(values);
+    float taken = first_limit(keys);  // most centres never need a place in the order
     std::vector<Near> round,
-        all = centres_if(values, [taken](float value) { return !(value > taken); });
+        all = centres_if(values, keys, [taken](float key) { return !(key > taken); });
     std::span<Near> left = all;
     size_t sorted = 0, rank = 1;  // the first of `left`, and the rank of the very first
     // Without a bound, every entry is a candidate. In memory, a further round costs less than that.
@@ -180,7 +187,9 @@ Status search_partitions(const ListFile& index, const FlatQuery& query, const Fi
         const size_t now = matters ? step : step - std::min<size_t>(step, 2);
         const bool takes_all = rank == 1 || step == steps;
         const double bound = walk.candidates().bound();
-        const double reach_max = takes_all ? kEndless : kMoreReach * curve.reaches[now];
+        const double reach_max =
+            takes_all ? kEndless
+                      : kMoreReach * reach_for(curve, now, recall, index.space().is_dot());
         const auto value_max = [&] {
             return walk.value_at(
                 takes_all || share == 0
@@ -195,13 +204,13 @@ Status search_partitions(const ListFile& index, const FlatQuery& query, const Fi
             if (!takes_all) left = left.first(move_to_front(left, stays));
             if (left.empty()) {
                 const double most = std::max(value_max(), walk.any_value_at(reach_max, bound));
-                all = centres_if(values,
-                                 [=](float value) { return value > taken && !(value > most); });
+                all = centres_if(values, keys,
+                                 [=](float key) { return key > taken && !(key > most); });
                 left = std::span(all).first(move_to_front(std::span(all), stays));
                 taken = HUGE_VALF;
             }
             sorted = std::min(std::max(2 * rank, kFirstSorted), left.size());
-            walk.sort_nearest(left, sorted);
+            PartitionWalk::sort_nearest(left, keys, sorted);
         }
         for (round.clear(); sorted != 0 && round.size() < round_max;
              --sorted, left = left.subspan(1)) {

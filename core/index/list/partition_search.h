@@ -45,8 +45,12 @@ class PartitionWalk {
     PartitionWalk(const ListFile& index, const FlatQuery& query, FindPlace find, double deviations);
     // Returns the values of all centres.
     std::vector<float> estimate_centres();
+    // What orders the partitions, given those values.
+    std::span<const float> keys_of(std::span<const float> values) const {
+        return is_dot_ ? dot_keys_ : values;
+    }
     // Moves the nearest `count` to the front, in their order.
-    void sort_nearest(std::span<Near> all, size_t count);
+    static void sort_nearest(std::span<Near> all, std::span<const float> keys, size_t count);
     // Reads these partitions together, and improves the bound.
     base::Status scan_round(std::span<const Near> round);
     base::Status scan(const CodeList& list, uint32_t partition);
@@ -79,6 +83,7 @@ class PartitionWalk {
     size_t barren_ = 0;
     const bool is_dot_ = index_.space().is_dot();
     Candidates candidates_;
+    std::vector<float> dot_keys_;
     double nearest_;  // the lowest value of a scanned centre
 };
 
