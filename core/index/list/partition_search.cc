@@ -44,9 +44,9 @@ double value_after(double start, double reach, double bound) {
 // With the dot product, ranks set no limit. A search for less than the lowest measured recall
 // gives up reach instead: for twice the misses, as much as lies between the two lowest steps.
 double reach_for(const ReachCurve& curve, size_t step, float recall, bool is_dot) {
-    const double doublings = is_dot ? -std::log2(share_of_ranks(recall)) : 0;
+    const double more_misses = is_dot ? 1 / share_of_ranks(recall) - 1 : 0;
     const double reach = curve.reaches[step];
-    return std::max(reach / 2, reach - doublings * (curve.reaches[1] - curve.reaches[0]));
+    return std::max(reach / 2, reach - more_misses * (curve.reaches[1] - curve.reaches[0]));
 }
 
 // Returns the centres whose keys pass the test, without a branch for each.
