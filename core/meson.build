@@ -1,7 +1,8 @@
 # The engine, as a few units of compilation; docs/design/0026-builds.md explains their sizes. Sets core_dep, which
 # includes storage/.
 core_libs = storage_libs
-foreach folder : ['base', 'payload', 'vector', 'index', 'query', 'where', 'request', 'embed', 'reply', 'rest', 'engine']
+foreach folder : ['base', 'payload', 'vector', 'index', 'query', 'where', 'request', 'embed', 'reply', 'rest', 'engine',
+    'http_client']
   subdir(folder)
 endforeach
 
@@ -15,6 +16,7 @@ core_units = {
   'query': {'sources': query_sources},
   'request': {'sources': request_sources, 'needs': schema_dep},
   'rest': {'sources': embed_sources + reply_sources + rest_sources, 'needs': schema_dep},
+  'http_client': {'sources': http_client_sources},
   'engine_read': {'sources': engine_read_sources, 'args': version_args},
   'engine_write': {'sources': engine_write_sources},
   'engine_upkeep': {'sources': engine_upkeep_sources},

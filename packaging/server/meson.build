@@ -1,10 +1,9 @@
-# Applies the options python_server and cluster: finds the libraries of grape-server. Sets has_server, system_curl_lib
-# and libraft.
+# Applies the options python_server and cluster: finds the libraries of grape-server. Sets has_server and libraft.
 if not has_server and system == 'linux'
   # The dependencies of net/. An installation must not fail because of the server, so this also leaves out
   # versions of Protocol Buffers that it has never been compiled with.
   server_libraries = {'libuv': [], 'openssl': '>=3.0', 'libnghttp2': [], 'zlib': [], 'boost': '>=1.81',
-    'libarchive': [], 'libcurl': '>=7.85', 'yaml-cpp': '>=0.7', 'protobuf': ['>=3.21', '<3.22']}
+    'libarchive': [], 'yaml-cpp': '>=0.7', 'protobuf': ['>=3.21', '<3.22']}
   server_lacks = find_program('protoc', required: false).found() ? [] : ['protoc']
   foreach name, version : server_libraries
     if not dependency(name, version: version, required: false, allow_fallback: false).found()
@@ -15,14 +14,6 @@ if not has_server and system == 'linux'
   if not has_server
     warning('the Python package is built without `grape serve`, which needs:', ', '.join(server_lacks))
   endif
-endif
-
-if has_server
-  system_curl_lib = static_library('grape_system_curl', 'system_curl.cc',
-    include_directories: root_inc,
-    dependencies: core_dep,
-    implicit_include_directories: false,
-  )
 endif
 
 # For the wheel. Copies of shared libraries would bring 31 further ones, and their symbols would replace those that
@@ -41,7 +32,6 @@ if get_option('python_server') == 'static'
     meson.override_dependency(name, declare_dependency(dependencies: parts, link_args: '-Wl,--gc-sections',
       version: dependency(name, static: true).version()))
   endforeach
-  meson.override_dependency('libcurl', declare_dependency(link_with: system_curl_lib))
 endif
 
 libraft = dependency('', required: false)

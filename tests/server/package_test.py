@@ -51,12 +51,3 @@ def options_and_exit_codes_are_those_of_the_server(folder: str) -> None:
 def a_package_without_the_server_names_the_remedy(folder: str) -> None:
     code, _, message = run(*install(folder, "grape"), f"{folder}/db")
     assert code == 3 and "apt-get install" in message and "pip" in message, message
-
-
-def the_wheel_forwards_all_used_functions_of_libcurl(folder: str) -> None:
-    def functions(option: str, path: str) -> set[str]:
-        return {word.partition("@")[0] for word in run("nm", option, path)[1].split() if word.startswith("curl_")}
-
-    used = functions("--undefined-only", program())
-    missing = used - functions("--defined-only", built("GRAPE_SYSTEM_CURL"))
-    assert used and not missing, f"add {missing} to packaging/server/system_curl.cc"

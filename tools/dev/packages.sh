@@ -8,8 +8,9 @@ BUILD_PACKAGES=(g++ ccache meson ninja-build pkg-config python3 ca-certificates
     libutf8proc-dev libstemmer-dev libsleef-dev
     libflatbuffers-dev flatbuffers-compiler libcli11-dev zlib1g-dev)
 SERVER_PACKAGES=("${BUILD_PACKAGES[@]}" libuv1-dev libnghttp2-dev "libboost-dev (>= 1.81) | libboost1.81-dev" libssl-dev
-    libprotobuf-dev protobuf-compiler libyaml-cpp-dev libarchive-dev libcurl4-openssl-dev libzstd-dev)
-TEST_PACKAGES=("${SERVER_PACKAGES[@]}" libgtest-dev libjson-c-dev python3-venv python3-dev curl openssl)
+    libprotobuf-dev protobuf-compiler libyaml-cpp-dev libarchive-dev libzstd-dev)
+TEST_PACKAGES=("${SERVER_PACKAGES[@]}" libgtest-dev libjson-c-dev python3-venv python3-dev curl openssl
+    libcurl4-openssl-dev)
 # clang-tidy reads the headers of all libraries.
 LINT_PACKAGES=("${TEST_PACKAGES[@]}" git shellcheck libbenchmark-dev libleveldb-dev g++-mingw-w64-x86-64-posix)
 # Other versions give other results. A release that lacks them skips their checks.

@@ -74,7 +74,8 @@ const std::vector<const char*> kImportText = {
     "error or Ctrl-C, the points of completed requests remain in the collection; the message "
     "says how many points were imported and how to resume.",
     "With --from-qdrant, there is no FILE. It copies COLLECTION, or all collections, with "
-    "their settings, payload indexes and aliases. This needs the program curl. The variable "
+    "their settings, payload indexes and aliases. This needs libcurl or the program curl. The "
+    "variable "
     "QDRANT_API_KEY contains the key of the server. All settings are checked first. A "
     "collection gets its name only when its counts and a sample equal those of the server; "
     "with --replace, it then replaces one of that name. Repeat the command to continue after "
@@ -390,17 +391,18 @@ const Command kServe = {
     .examples = {{"", "grape serve my.grape"}},
     .run = commands::run_serve};
 
-const Command kCluster = {
-    .name = "cluster",
-    .summary = "show the nodes of a running cluster",
-    .text = {"Asks one node, with the program curl. Set QDRANT_API_KEY if the server needs a key."},
-    .arguments =
-        {{.name = "ACTION", .help = "status", .value = Value::choice, .choices = {"status"}},
-         {.name = "URL",
-          .help = "of any node (default: http://localhost:6333)",
-          .required = false}},
-    .examples = {{"", "grape cluster status http://db1:6333"}},
-    .run = commands::run_cluster};
+const Command kCluster = {.name = "cluster",
+                          .summary = "show the nodes of a running cluster",
+                          .text = {"Asks one node. Set QDRANT_API_KEY if the server needs a key."},
+                          .arguments = {{.name = "ACTION",
+                                         .help = "status",
+                                         .value = Value::choice,
+                                         .choices = {"status"}},
+                                        {.name = "URL",
+                                         .help = "of any node (default: http://localhost:6333)",
+                                         .required = false}},
+                          .examples = {{"", "grape cluster status http://db1:6333"}},
+                          .run = commands::run_cluster};
 
 }  // namespace
 

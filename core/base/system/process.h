@@ -54,6 +54,10 @@ bool is_local_time_utc();
 // Fills `out` with bytes that are suitable for keys. Returns 0 or an errno value.
 int fill_randomly(MutableBytes out);
 
+// Call it before another library opens files: they must not get the numbers of standard streams
+// that the program has closed, because it may still print messages.
+void reserve_standard_streams();
+
 // The file name of OpenSSL 3's libcrypto on this system.
 const char* libcrypto_name();
 // These return null if they fail. A library is never unloaded.

@@ -24,6 +24,7 @@
 #include <cstdlib>
 #include <ctime>
 
+#include "core/base/system/descriptors_posix.h"
 #include "core/base/system/machine.h"
 #include "core/base/system/memory.h"
 #include "core/base/system/process.h"
@@ -154,6 +155,10 @@ const char* libcrypto_name() {
 #else
     return "libcrypto.so.3";
 #endif
+}
+
+void reserve_standard_streams() {
+    occupy_closed_streams();
 }
 
 void* load_library(const char* path) {

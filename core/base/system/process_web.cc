@@ -87,6 +87,8 @@ const char* libcrypto_name() {
     return "libcrypto";
 }
 
+void reserve_standard_streams() {}
+
 void* load_library(const char*) {
     return nullptr;
 }

@@ -87,6 +87,8 @@ const char* libcrypto_name() {
 }
 
 // Neither the working directory nor PATH is searched, because others may be able to write there.
+void reserve_standard_streams() {}
+
 void* load_library(const char* path) {
     return LoadLibraryExW(windows::to_utf16(path).c_str(), nullptr,
                           LOAD_LIBRARY_SEARCH_DEFAULT_DIRS);

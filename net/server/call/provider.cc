@@ -1,12 +1,10 @@
 #include "net/server/call/provider.h"
 
-#include <curl/curl.h>
-
 #include <algorithm>
 #include <span>
 #include <thread>
 
-#include "core/base/nomem.h"
+#include "core/http_client/client.h"
 
 namespace grape::net::server::call {
 
@@ -30,27 +28,6 @@ constexpr ProviderRules kProviders[] = {
     {"huggingface", "", kBearer, 32},
     {"ollama", "http://localhost:11434", kBearer, 64}};
 
-struct ProviderAnswer {
-    long status = 0;  // 0: the transfer has failed, and `body` says why
-    std::string body = {};
-    curl_off_t retry_after_s = 0;
-
-    static size_t receive(char* data, size_t, size_t size, void* answer) {
-        constexpr size_t kBytesMax = 256u << 20;
-        std::string& body = static_cast<ProviderAnswer*>(answer)->body;
-        const Status kept = base::catch_nomem([&] {
-            body.append(data, size);
-            return Status();
-        });
-        return kept.ok() && body.size() <= kBytesMax ? size : 0;
-    }
-};
-
-// libcurl calls this at least once a second. Another result than 0 ends the transfer.
-int is_stopped(void* check_stop, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
-    return base::catch_nomem(*static_cast<const embed::CheckStop*>(check_stop)).ok() ? 0 : 1;
-}
-
 Status pause_for(int64_t pause_ms, const embed::CheckStop& check_stop) {
     constexpr int64_t kStepMs = 50;
     for (; pause_ms > 0; pause_ms -= kStepMs) {
@@ -70,7 +47,7 @@ class Provider final : public embed::Embedder {
     using Part = std::span<const std::string>;
 
     std::string request_for(Part texts, bool are_queries) const;
-    ProviderAnswer post(const std::string& body, const embed::CheckStop& check_stop) const;
+    http_client::Response post(const std::string& body, const embed::CheckStop& check_stop) const;
     Status read_vectors(const std::string& answer, size_t count,
                         std::vector<embed::Vector>& out) const;
     Status send(Part texts, const embed::Texts& call, std::vector<embed::Vector>& out) const;
@@ -78,6 +55,7 @@ class Provider final : public embed::Embedder {
     const settings::Settings& settings_;
     const ProviderRules& rules_;
     std::string url_;
+    mutable http_client::Client client_;
 };
 
 Provider::Provider(const settings::Settings& settings, const ProviderRules& rules)
@@ -129,42 +107,16 @@ std::string Provider::request_for(Part texts, bool are_queries) const {
     return body;
 }
 
-// Redirects are not followed, because they could lead the key to another host.
-ProviderAnswer Provider::post(const std::string& body, const embed::CheckStop& check_stop) const {
-    const std::unique_ptr<curl_slist, void (*)(curl_slist*)> headers(
-        curl_slist_append(nullptr, "Content-Type: application/json"), curl_slist_free_all);
-    const std::unique_ptr<CURL, void (*)(CURL*)> handle(curl_easy_init(), curl_easy_cleanup);
-    const std::string key = base::cat(rules_.key_header, settings_.embedder_key);
-    if (handle == nullptr || headers == nullptr ||
-        curl_slist_append(headers.get(), "Expect:") == nullptr ||
-        (!settings_.embedder_key.empty() &&
-         curl_slist_append(headers.get(), key.c_str()) == nullptr))
-        return {0, "not enough memory"};
-    ProviderAnswer answer;
-    CURLcode result = CURLE_OK;
-    const auto set = [&](CURLoption option, auto value) {
-        if (result == CURLE_OK) result = curl_easy_setopt(handle.get(), option, value);
-    };
-    set(CURLOPT_URL, url_.c_str());
-    set(CURLOPT_PROTOCOLS_STR, "http,https");
-    // A proxy could read the key, and would pass the request to its own machine.
-    const std::string_view host = std::string_view(url_).substr(url_.find('/') + 2);
-    if (host.starts_with("localhost") || host.starts_with("127.") || host.starts_with("[::1]"))
-        set(CURLOPT_NOPROXY, "localhost,127.0.0.0/8,::1");
-    set(CURLOPT_HTTPHEADER, headers.get());
-    set(CURLOPT_POSTFIELDS, body.c_str());
-    set(CURLOPT_NOSIGNAL, 1L);
-    set(CURLOPT_TIMEOUT, static_cast<long>(settings_.embedder_timeout_s));
-    set(CURLOPT_WRITEFUNCTION, &ProviderAnswer::receive);
-    set(CURLOPT_WRITEDATA, &answer);
-    set(CURLOPT_XFERINFOFUNCTION, &is_stopped);
-    set(CURLOPT_XFERINFODATA, &check_stop);
-    set(CURLOPT_NOPROGRESS, 0L);
-    if (result == CURLE_OK) result = curl_easy_perform(handle.get());
-    if (result != CURLE_OK) return {0, curl_easy_strerror(result)};
-    curl_easy_getinfo(handle.get(), CURLINFO_RESPONSE_CODE, &answer.status);
-    curl_easy_getinfo(handle.get(), CURLINFO_RETRY_AFTER, &answer.retry_after_s);
-    return answer;
+http_client::Response Provider::post(const std::string& body,
+                                     const embed::CheckStop& check_stop) const {
+    http_client::Request request = {"POST", url_, {"Content-Type: application/json"}, body};
+    if (!settings_.embedder_key.empty())
+        request.headers.push_back(base::cat(rules_.key_header, settings_.embedder_key));
+    request.body_bytes_max = 256u << 20;
+    request.waiting = [&](bool) { return check_stop(); };
+    request.timeout_ms =
+        static_cast<uint32_t>(std::min<uint64_t>(settings_.embedder_timeout_s * 1000, UINT32_MAX));
+    return client_.send(request);
 }
 
 Status Provider::read_vectors(const std::string& answer, size_t count,
@@ -200,17 +152,17 @@ Status Provider::send(Part texts, const embed::Texts& call, std::vector<embed::V
     constexpr int64_t kPauseMs = 250, kPauseMsMax = 10'000;
     GRAPE_TRY(call.check_stop());
     const std::string body = request_for(texts, call.role == embed::Role::query);
-    ProviderAnswer answer = post(body, call.check_stop);
-    for (int i = 0; i < kRetries && (answer.status == 0 || answer.status == 408 ||
+    http_client::Response answer = post(body, call.check_stop);
+    for (int i = 0; i < kRetries && (answer.is_network_failure || answer.status == 408 ||
                                      answer.status == 429 || answer.status >= 500);
          ++i) {
         const int64_t asked_ms = 1000 * std::min<int64_t>(answer.retry_after_s, kPauseMsMax / 1000);
         GRAPE_TRY(pause_for(std::max(kPauseMs << i, asked_ms), call.check_stop));
         answer = post(body, call.check_stop);
     }
+    if (!answer.failure.ok())
+        return Status::make_busy("the provider cannot be reached: ", answer.failure.message());
     if (answer.status == 200) return read_vectors(answer.body, texts.size(), out);
-    if (answer.status == 0)
-        return Status::make_busy("the provider cannot be reached: ", answer.body);
     if (answer.status != 400 && answer.status != 413 && answer.status != 422)
         return Status::make_busy("the provider has answered with the status ", answer.status);
     if (texts.size() > 1) {
@@ -270,8 +222,7 @@ Status add_provider(const settings::Settings& settings, embed::Models& models) {
     const std::string_view url = settings.embedder_url.empty() ? rules->url : settings.embedder_url;
     if (!url.starts_with("http://") && !url.starts_with("https://"))
         return Status::make_invalid("embedder.url: must begin with http:// or https://");
-    if (std::ranges::any_of(settings.embedder_key, [](unsigned char each) { return each < ' '; }))
-        return Status::make_invalid("embedder.api_key: must not contain control characters");
+    GRAPE_TRY(http_client::check_header_value(settings.embedder_key, "embedder.api_key"));
     return models.set(settings.embedder_model, std::make_shared<const Provider>(settings, *rules));
 }
 

@@ -1,4 +1,4 @@
-// Lets a provider of models compute the vectors of texts, by HTTP with libcurl. It follows the same
+// Lets a provider of models compute the vectors of texts, by HTTP. It follows the same
 // rules as grapedb/_providers.py. Thread-safe.
 #pragma once
 

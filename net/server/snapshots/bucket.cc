@@ -1,15 +1,11 @@
 #include "net/server/snapshots/bucket.h"
 
-#include <curl/curl.h>
-
 #include <algorithm>
 #include <cctype>
 #include <chrono>
-#include <memory>
 #include <thread>
 
 #include "core/base/datetime.h"
-#include "core/base/nomem.h"
 
 namespace grape::net::server::snapshots {
 
@@ -20,7 +16,6 @@ using base::Status;
 namespace {
 
 constexpr uint64_t kPartBytes = 16u << 20, kPartsMax = 10'000;
-constexpr size_t kResponseBytesMax = 16u << 20;
 
 std::string address_of(const settings::Settings& settings) {
     std::string endpoint = settings.s3_endpoint.empty()
@@ -56,75 +51,28 @@ std::string_view element(std::string_view xml, std::string_view name) {
     return take_element(xml, name);
 }
 
-struct BodyReceiver {
-    CURL* handle;
-    const Sink& sink;
-    std::string body = {};
-    Status status = {};
-
-    static size_t receive(char* data, size_t, size_t size, void* receiver) {
-        auto& self = *static_cast<BodyReceiver*>(receiver);
-        long http_status = 0;
-        curl_easy_getinfo(self.handle, CURLINFO_RESPONSE_CODE, &http_status);
-        self.status = base::catch_nomem([&]() -> Status {
-            if (self.sink && http_status == 200) return self.sink({data, size});
-            self.body.append(data, size);
-            return self.body.size() <= kResponseBytesMax
-                       ? Status()
-                       : Status::make_io("S3: the response is too large");
-        });
-        return self.status.ok() ? size : 0;
-    }
-};
-
 }  // namespace
 
 Bucket::Bucket(const settings::Settings& settings)
     : address_(address_of(settings)),
-      signing_(cat("aws:amz:", settings.s3_region, ":s3")),
-      access_key_(settings.s3_access_key),
-      secret_key_(settings.s3_secret_key) {}
+      signer_{cat("aws:amz:", settings.s3_region, ":s3"), settings.s3_access_key,
+              settings.s3_secret_key} {}
 
 Result<Bucket::Response> Bucket::send_once(const char* method, const std::string& target,
                                            std::string_view body, const Sink& sink) const {
-    const std::unique_ptr<CURL, void (*)(CURL*)> handle(curl_easy_init(), curl_easy_cleanup);
-    const std::unique_ptr<curl_slist, void (*)(curl_slist*)> headers(
-        curl_slist_append(nullptr, cat("x-amz-content-sha256: ", sha256_of(body)).c_str()),
-        curl_slist_free_all);
-    if (handle == nullptr || headers == nullptr ||
-        curl_slist_append(headers.get(), "content-type: application/octet-stream") == nullptr)
-        return Status::make_nomem("S3: not enough memory");
-    BodyReceiver receiver{handle.get(), sink};
-    CURLcode result = CURLE_OK;
-    const auto set = [&](CURLoption option, auto value) {
-        if (result == CURLE_OK) result = curl_easy_setopt(handle.get(), option, value);
-    };
-    set(CURLOPT_URL, (address_ + target).c_str());
-    set(CURLOPT_PROTOCOLS_STR, "http,https");
-    set(CURLOPT_CUSTOMREQUEST, method);
-    if (method[0] == 'P') {  // PUT or POST
-        set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body.size()));
-        set(CURLOPT_POSTFIELDS, body.empty() ? "" : body.data());
-    }
-    set(CURLOPT_HTTPHEADER, headers.get());
-    set(CURLOPT_AWS_SIGV4, signing_.c_str());
-    set(CURLOPT_USERNAME, access_key_.c_str());
-    set(CURLOPT_PASSWORD, secret_key_.c_str());
-    set(CURLOPT_NOSIGNAL, 1L);
-    set(CURLOPT_CONNECTTIMEOUT, 30L);
-    set(CURLOPT_LOW_SPEED_LIMIT, 1L);
-    set(CURLOPT_LOW_SPEED_TIME, 120L);
-    set(CURLOPT_WRITEFUNCTION, &BodyReceiver::receive);
-    set(CURLOPT_WRITEDATA, &receiver);
-    if (result == CURLE_OK) result = curl_easy_perform(handle.get());
-    if (!receiver.status.ok()) return std::move(receiver.status);
-    if (result != CURLE_OK) return Status::make_io("S3: ", curl_easy_strerror(result));
-    Response response = {0, std::move(receiver.body), ""};
-    curl_easy_getinfo(handle.get(), CURLINFO_RESPONSE_CODE, &response.status);
-    curl_header* etag = nullptr;
-    if (curl_easy_header(handle.get(), "etag", 0, CURLH_HEADER, -1, &etag) == CURLHE_OK)
-        response.etag = etag->value;
-    return response;
+    http_client::Request request = {
+        method,
+        address_ + target,
+        {cat("x-amz-content-sha256: ", sha256_of(body)), "content-type: application/octet-stream"},
+        body,
+        sink};
+    request.slow_bytes_per_s = 1;
+    request.slow_s = 120;
+    request.signer = &signer_;
+    Response response = client_.send(request);
+    if (response.failure.ok()) return response;
+    if (sink && !response.is_network_failure && response.was_sent) return response.failure;
+    return Status::make_io("S3: ", response.failure.message());
 }
 
 // S3 asks clients to repeat requests after its own errors. A sink cannot take bytes twice.

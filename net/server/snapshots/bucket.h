@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/http_client/client.h"
 #include "net/server/settings/settings.h"
 #include "net/server/snapshots/archive.h"
 
@@ -34,10 +35,8 @@ class Bucket {
     base::Result<Listing> list(const std::string& prefix) const;
 
   private:
-    struct Response {
-        long status = 0;
-        std::string body, etag;
-    };
+    using Response = http_client::Response;
+
     // Members of the query in `target` must be sorted and have values, as signatures need them.
     // With a sink, a successful body goes there.
     base::Result<Response> send(const char* method, const std::string& target,
@@ -47,7 +46,9 @@ class Bucket {
     base::Status put_parts(const std::string& target, const std::string& upload,
                            const base::File& file) const;
 
-    const std::string address_, signing_, access_key_, secret_key_;
+    const std::string address_;
+    const http_client::Signer signer_;
+    mutable http_client::Client client_;
 };
 
 }  // namespace grape::net::server::snapshots

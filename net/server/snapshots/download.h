@@ -1,4 +1,4 @@
-// Downloads a snapshot by HTTP or HTTPS, with libcurl. Thread-safe: no shared state.
+// Downloads a snapshot by HTTP or HTTPS. Thread-safe: no shared state.
 #pragma once
 
 #include <string>

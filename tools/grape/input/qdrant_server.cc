@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <chrono>
+#include <cstdlib>
 #include <thread>
 #include <utility>
 
@@ -15,13 +16,6 @@
 namespace grape::cli::input {
 namespace {
 
-constexpr const char* kCurl =
-    "curl --disable --silent --show-error --globoff --proto =http,https "
-#ifndef _WIN32  // The curl that comes with Windows may refuse this option.
-    "--compressed "
-#endif
-    "--connect-timeout 30 --speed-time 300 --speed-limit 1 --write-out %{http_code} --config -";
-constexpr size_t kStatusDigits = 3;
 constexpr uint64_t kFirstPauseMs = 250, kPauseMsMax = 8000;
 
 // Qdrant answers 408 for a timeout, 429 for its rate limits, and 500 or 503 for a shard that is not
@@ -47,6 +41,32 @@ std::string without_deep_values(std::string_view json) {
         is_escaped = is_quoted && each == '\\' && !is_escaped;
     }
     return out;
+}
+
+// Windows has the program curl, but not its library. Other users could see the key in a command
+// line, so the request is passed as a configuration.
+http_client::Response send_by_program(const http_client::Request& request) {
+    constexpr const char* kCurl =
+        "curl --disable --silent --show-error --globoff --proto =http,https --connect-timeout 30 "
+        "--speed-time 300 --speed-limit 1 --write-out %{http_code} --config -";
+    constexpr size_t kStatusDigits = 3;
+    std::string options;
+    const auto add = [&options](std::string_view name, std::string_view value) {
+        options += support::cat(name, " = \"");
+        for (const char each : value) {
+            if (each == '"' || each == '\\') options += '\\';
+            options += each;
+        }
+        options += "\"\n";
+    };
+    add("url", request.url);
+    for (const std::string& each : request.headers) add("header", each);
+    if (!request.body.empty()) add("data-raw", request.body);
+    std::string output = support::run_program(support::split(kCurl, ' '), options).value_or("");
+    if (output.size() < kStatusDigits) return {base::Status::make_io("the program has failed")};
+    const int status = std::atoi(&output[output.size() - kStatusDigits]);
+    output.resize(output.size() - kStatusDigits);
+    return {.status = status, .body = std::move(output)};
 }
 
 // Returns null if there is none.
@@ -90,34 +110,31 @@ void QdrantServer::set_patience(uint64_t seconds, std::function<void(std::string
     tell_ = std::move(tell);
 }
 
-std::string QdrantServer::curl_option(std::string_view name, std::string_view value) const {
-    std::string line = support::cat(name, " = \"");
-    for (const char each : value) {
-        if (each == '\n' || each == '\r' || each == '\0') {
-            throw support::Failure(support::Exit::invalid,
-                                   support::cat(argument_, ": the ", name, " has a line break"));
-        }
-        if (each == '"' || each == '\\') line += '\\';
-        line += each;
-    }
-    return line + "\"\n";
-}
-
 std::string QdrantServer::send(const std::string& path, const std::string& body) {
-    std::string options = curl_option("url", url_ + path);
-    if (!api_key_.empty()) options += curl_option("header", "api-key: " + api_key_);
-    if (!body.empty())
-        options +=
-            curl_option("header", "content-type: application/json") + curl_option("data-raw", body);
-    std::optional<std::string> output = support::run_program(support::split(kCurl, ' '), options);
+    http_client::Request request = {body.empty() ? "GET" : "POST", url_ + path, {}, body};
+    for (const auto& [name, text] : {std::pair("url", request.url), std::pair("key", api_key_)}) {
+        if (text.find_first_of("\r\n") == std::string::npos) continue;
+        throw support::Failure(support::Exit::invalid,
+                               support::cat(argument_, ": the ", name, " has a line break"));
+    }
+    if (!api_key_.empty()) request.headers.push_back("api-key: " + api_key_);
+    if (!body.empty()) request.headers.emplace_back("content-type: application/json");
+    request.body_bytes_max = UINT64_MAX;
+    request.waiting = [](bool) {
+        return support::interrupted() ? base::Status::make_cancelled() : base::Status();
+    };
+    request.slow_bytes_per_s = 1;
+    request.slow_s = 300;
+    request.accepts_compression = true;
+    http_client::Response response =
+        http_client::check_available().ok() ? client_.send(request) : send_by_program(request);
     pause_for(0);
-    is_reachable_ = output && output->size() >= kStatusDigits;
+    is_reachable_ = response.failure.ok();
+    network_error_ = response.failure.message();
     if (!is_reachable_) return "";
     has_answered_ = true;
-    reply_ = std::move(*output);
-    std::string status = reply_.substr(reply_.size() - kStatusDigits);
-    reply_.resize(reply_.size() - kStatusDigits);
-    return status;
+    reply_ = std::move(response.body);
+    return std::to_string(response.status);
 }
 
 support::Json QdrantServer::request(const std::string& path, const std::string& body) {
@@ -150,7 +167,7 @@ support::Json QdrantServer::try_once(const std::string& path, const std::string&
 support::Failure QdrantServer::failure(const std::string& status, const std::string& path) const {
     if (status.empty())
         return {support::Exit::io,
-                support::cat(argument_, ": curl could not read from the server")};
+                support::cat(argument_, ": curl could not read from the server: ", network_error_)};
     const support::Json error = support::Json::or_null(reply_)["status"]["error"];
     const std::string reason = status == "401" || status == "403"
                                    ? "set QDRANT_API_KEY to a key that may read the collections"

@@ -1,5 +1,4 @@
-// QdrantServer: reads from the REST API of a Qdrant server. It runs the program curl, so that
-// `grape` does not need the libraries for networks. Not thread-safe.
+// QdrantServer: reads from the REST API of a Qdrant server. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -7,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/http_client/client.h"
 #include "tools/grape/support/failure.h"
 #include "tools/grape/support/json.h"
 
@@ -38,8 +38,6 @@ class QdrantServer {
     bool is_reachable() const { return is_reachable_; }
 
   private:
-    // Returns a line of curl's configuration. Other users could see the key in a command line.
-    std::string curl_option(std::string_view name, std::string_view value) const;
     // Returns the HTTP status, or "" without a complete response.
     std::string send(const std::string& path, const std::string& body);
     support::Failure failure(const std::string& status, const std::string& path) const;
@@ -47,7 +45,8 @@ class QdrantServer {
     const char* argument_;
     std::string url_;
     std::string api_key_;
-    std::string reply_;
+    std::string reply_, network_error_;
+    http_client::Client client_;
     uint64_t patience_ms_ = 0;
     std::function<void(std::string_view)> tell_;
     bool has_answered_ = false, is_reachable_ = false;

@@ -1,0 +1,236 @@
+#include "core/http_client/client.h"
+
+#include <algorithm>
+
+#include "core/base/nomem.h"
+#include "core/base/system/process.h"
+#include "core/http_client/curl.h"
+
+namespace grape::http_client {
+
+using base::Status;
+using curl::Info;
+using curl::Option;
+
+namespace {
+
+constexpr size_t kIdleChannelsMax = 64;
+constexpr int kWaitStepMs = 50;
+// Before this version, TLS writes to its socket in a way that can cause SIGPIPE, so libcurl must be
+// allowed to ignore that signal during its calls.
+constexpr unsigned kFirstWithoutSigpipe = 0x075700;
+constexpr unsigned kFirstWithPrerequest = 0x075000;
+
+// A proxy could read keys, and would pass the request to its own machine.
+bool may_be_local(std::string_view url) {
+    const std::string_view host = url.substr(std::min(url.find('/'), url.size()));
+    return host.starts_with("//localhost") || host.starts_with("//127.") ||
+           host.starts_with("//[::1]");
+}
+
+// The state of one request, for the callbacks of libcurl.
+struct Transfer {
+    const curl::Library& curl;
+    curl::Easy* const easy;
+    const Request& request;
+    Response response = {};
+    int sends = 0;  // if libcurl reports them
+
+    template <typename Number>
+    Number info(Info which) const {
+        Number number = 0;
+        curl.easy_getinfo(easy, which, &number);
+        return number;
+    }
+
+    Status take_body(std::string_view part) {
+        if (request.sink && info<long>(Info::RESPONSE_CODE) == 200) return request.sink(part);
+        if (response.body.size() + part.size() > request.body_bytes_max)
+            return Status::make_io("the response is too large");
+        response.body += part;
+        return {};
+    }
+
+    Status take_header(std::string_view line) {
+        constexpr std::string_view kName = "etag:";
+        const auto is_same = [](char given, char wanted) { return (given | 0x20) == wanted; };
+        if (!std::ranges::equal(line.substr(0, kName.size()), kName, is_same)) return {};
+        line.remove_prefix(std::min(line.find_first_not_of(" \t", kName.size()), line.size()));
+        response.etag = line.substr(0, line.find_last_not_of(" \t\r\n") + 1);
+        return {};
+    }
+
+    template <Status (Transfer::*kTake)(std::string_view)>
+    static size_t receive(char* data, size_t, size_t size, void* transfer) {
+        auto& self = *static_cast<Transfer*>(transfer);
+        self.response.failure = base::catch_nomem([&] { return (self.*kTake)({data, size}); });
+        return self.response.failure.ok() ? size : 0;
+    }
+
+    static int count_send(void* transfer, char*, char*, int, int) {
+        ++static_cast<Transfer*>(transfer)->sends;
+        return 0;
+    }
+
+    // These return a code of libcurl.
+    int set_options(curl::List* headers);
+    int run(curl::Multi* multi);
+};
+
+int Transfer::set_options(curl::List* headers) {
+    int result = 0;
+    const auto set = [&](Option option, auto value) {
+        if (result == 0) result = curl.easy_setopt(easy, option, value);
+    };
+    const auto set_number = [&](Option option, uint32_t value) {
+        set(option, static_cast<long>(std::min<uint32_t>(value, INT32_MAX)));
+    };
+    set(Option::URL, request.url.c_str());
+    set(Option::PROTOCOLS, curl::kHttpAndHttps);
+    if (may_be_local(request.url)) set(Option::NOPROXY, "localhost,127.0.0.1,127.0.0.0/8,::1");
+    const std::string_view method = request.method;
+    if (method != "GET" && method != "POST") set(Option::CUSTOMREQUEST, request.method);
+    if (method == "POST" || method == "PUT") {
+        set(Option::POSTFIELDSIZE_LARGE, static_cast<int64_t>(request.body.size()));
+        set(Option::POSTFIELDS, request.body.empty() ? "" : request.body.data());
+    }
+    set(Option::HTTPHEADER, headers);
+    set_number(Option::NOSIGNAL,
+               curl.version >= kFirstWithoutSigpipe || request.url.starts_with("http:") ? 1 : 0);
+    set_number(Option::TCP_KEEPALIVE, 1);
+    set_number(Option::TIMEOUT_MS, request.timeout_ms);
+    set_number(Option::CONNECTTIMEOUT_MS, request.connect_timeout_ms);
+    set_number(Option::LOW_SPEED_LIMIT, request.slow_bytes_per_s);
+    set_number(Option::LOW_SPEED_TIME, request.slow_s);
+    if (request.follows_redirects) {
+        set_number(Option::FOLLOWLOCATION, 1);
+        set_number(Option::MAXREDIRS, 10);
+        set(Option::REDIR_PROTOCOLS, curl::kHttpAndHttps);
+    }
+    if (request.accepts_compression) set(Option::ACCEPT_ENCODING, "");
+    if (const TlsFiles* const tls = request.tls) {
+        if (!tls->authorities.empty()) {
+            set(Option::CAINFO, tls->authorities.c_str());
+            // Not all builds have a folder of authorities.
+            curl.easy_setopt(easy, Option::CAPATH, static_cast<const char*>(nullptr));
+        }
+        if (!tls->certificate.empty()) set(Option::SSLCERT, tls->certificate.c_str());
+        if (!tls->key.empty()) set(Option::SSLKEY, tls->key.c_str());
+    }
+    if (const Signer* const signer = request.signer) {
+        set(Option::AWS_SIGV4, signer->scope.c_str());
+        set(Option::USERNAME, signer->access_key.c_str());
+        set(Option::PASSWORD, signer->secret_key.c_str());
+    }
+    set(Option::WRITEFUNCTION, &receive<&Transfer::take_body>);
+    set(Option::WRITEDATA, this);
+    set(Option::HEADERFUNCTION, &receive<&Transfer::take_header>);
+    set(Option::HEADERDATA, this);
+    if (curl.version >= kFirstWithPrerequest) {
+        set(Option::PREREQFUNCTION, &count_send);
+        set(Option::PREREQDATA, this);
+    }
+    return result;
+}
+
+// curl_easy_perform() would let the caller stop only once per second.
+int Transfer::run(curl::Multi* multi) {
+    for (int running = 0;;) {
+        if (curl.multi_perform(multi, &running) != 0) return curl::kOutOfMemory;
+        if (running == 0) break;
+        if (request.waiting) {
+            response.failure = base::catch_nomem(
+                [&] { return request.waiting(info<long>(Info::REQUEST_SIZE) != 0); });
+            if (!response.failure.ok()) return 0;
+        }
+        if (curl.multi_poll(multi, nullptr, 0, kWaitStepMs, nullptr) != 0)
+            return curl::kOutOfMemory;
+    }
+    int left = 0;
+    const curl::Message* const done = curl.multi_info_read(multi, &left);
+    return done != nullptr ? done->result : curl::kOutOfMemory;
+}
+
+}  // namespace
+
+// The handles for one request at a time. They own its connection.
+class Client::Channel {
+  public:
+    Channel() = default;
+    ~Channel() {
+        if (easy_ != nullptr) curl_.easy_cleanup(easy_);
+        if (multi_ != nullptr) curl_.multi_cleanup(multi_);
+    }
+    Channel(const Channel&) = delete;
+    Channel& operator=(const Channel&) = delete;
+
+    Response send(const Request& request) {
+        if (easy_ == nullptr || multi_ == nullptr) return {base::out_of_memory()};
+        // Without the empty header, libcurl would ask the server before it sends a large body.
+        std::vector<curl::List> headers(request.headers.size() + 1, {"expect:", nullptr});
+        for (size_t i = 0; i < request.headers.size(); ++i)
+            headers[i] = {request.headers[i].c_str(), &headers[i + 1]};
+        Transfer transfer{curl_, easy_, request};
+        int result = transfer.set_options(headers.data());
+        if (result == 0 && curl_.multi_add_handle(multi_, easy_) != 0) result = curl::kOutOfMemory;
+        if (result == 0) {
+            result = transfer.run(multi_);
+            curl_.multi_remove_handle(multi_, easy_);
+        }
+        Response out = std::move(transfer.response);
+        out.status = static_cast<int>(transfer.info<long>(Info::RESPONSE_CODE));
+        out.was_sent =
+            out.status != 0 || transfer.sends != 0 || transfer.info<long>(Info::REQUEST_SIZE) != 0;
+        out.was_resent = curl_.version >= kFirstWithPrerequest
+                             ? transfer.sends > 1
+                             : is_used_ && transfer.info<long>(Info::NUM_CONNECTS) != 0;
+        is_used_ = true;
+        out.retry_after_s = transfer.info<int64_t>(Info::RETRY_AFTER);
+        curl_.easy_reset(easy_);
+        out.is_network_failure = out.failure.ok() && result != 0;
+        if (out.is_network_failure)
+            out.failure = Status(base::Code::io, std::string(curl_.easy_strerror(result)));
+        return out;
+    }
+
+  private:
+    const curl::Library& curl_ = *curl::library();
+    curl::Multi* const multi_ = curl_.multi_init();
+    curl::Easy* const easy_ = curl_.easy_init();
+    bool is_used_ = false;
+};
+
+Status check_available() {
+    base::system::reserve_standard_streams();  // libcurl opens files and sockets
+    if (curl::library() != nullptr) return {};
+    return Status::make_unsupported("install libcurl 7.66 or later, then restart the program");
+}
+
+Status check_header_value(std::string_view value, std::string_view field) {
+    if (std::ranges::none_of(value, [](unsigned char each) { return each < ' '; })) return {};
+    return Status::make_invalid(field, ": must not contain control characters");
+}
+
+Client::Client() = default;
+Client::~Client() = default;
+
+Response Client::send(const Request& request) {
+    if (Status available = check_available(); !available.ok()) return {std::move(available)};
+    std::unique_ptr<Channel> channel;
+    {
+        const base::MutexLock lock(mutex_);
+        idle_.reserve(kIdleChannelsMax);  // no response is lost for lack of memory below
+        if (!idle_.empty()) {
+            channel = std::move(idle_.back());
+            idle_.pop_back();
+        }
+    }
+    if (channel == nullptr) channel = std::make_unique<Channel>();
+    Response response = channel->send(request);
+    const base::MutexLock lock(mutex_);
+    if (idle_.size() < kIdleChannelsMax && response.failure.code() != base::Code::nomem)
+        idle_.push_back(std::move(channel));
+    return response;
+}
+
+}  // namespace grape::http_client

@@ -1,0 +1,1 @@
+http_client_sources = files('client.cc', 'curl.cc')
