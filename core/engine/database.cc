@@ -32,6 +32,12 @@ base::Result<reply::Reply> Database::try_short_read(const request::Request& requ
     return impl_->execute(request, {.budget_us = budget_us});
 }
 
+base::Result<reply::Reply> Database::repeat_or_refuse(const base::Status& refused,
+                                                      const request::WriteOptions& options) {
+    GRAPE_ASSIGN(const reply::WriteReply earlier, impl_->repeat_or_refuse(refused, options, {}));
+    return reply::Reply{earlier};
+}
+
 void Database::stop_reads() {
     impl_->stop_reads();
 }

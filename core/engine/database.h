@@ -59,6 +59,9 @@ struct OpenOptions {
     base::MemoryBudget* request_memory = nullptr;
     bool has_low_priority = false;   // of the threads for background work
     uint64_t build_threads_max = 0;  // 0: one for each core
+    // Callers can outlive the database, so the ids of transactions start at a random number. This
+    // also follows from `shared`.
+    bool has_remote_callers = false;
 };
 
 struct RestoreOptions {
@@ -125,6 +128,10 @@ class Database {
     void release_commit(uint64_t commit);
     // Uses up the number of one commit, and changes nothing else.
     base::Status commit_nothing();
+    // For a write that the caller refuses itself. Returns `refused`, unless an earlier write had
+    // the same idempotency key.
+    base::Result<reply::Reply> repeat_or_refuse(const base::Status& refused,
+                                                const request::WriteOptions& options);
     // Makes all commits durable.
     base::Status sync();
     // Checks a read or a write against strict mode and the vectors, without running it.

@@ -152,8 +152,8 @@ Status DatabaseImpl::open_stores() {
 
 namespace {
 
-// The processes that share a database open it one after another, and a client may still use the id
-// of a transaction from an earlier process. So each process starts with a random id. It stays below
+// The client of a shared database or of a server may still use the id of a transaction from an
+// earlier process. So each process starts with a random id. It stays below
 // 2^53, because clients read ids from JSON.
 Result<uint64_t> last_transaction_id(bool shared) {
     if (!shared) return 0;
@@ -204,7 +204,8 @@ Status DatabaseImpl::start() {
         std::make_unique<maintenance::Background>(services_, *commit_queue_, *garbage_collector_);
     timer_ = std::make_unique<commit::SyncTimer>(services_);
     graphs_ = std::make_unique<maintenance::GraphWorker>(services_, *commit_queue_, *background_);
-    GRAPE_ASSIGN(const uint64_t last_id, last_transaction_id(options_.shared));
+    GRAPE_ASSIGN(const uint64_t last_id,
+                 last_transaction_id(options_.shared || options_.has_remote_callers));
     transactions_ = std::make_unique<transaction::TransactionTable>(services_, last_id);
     commit_queue_->observe(
         {&transactions_->ring(), garbage_collector_.get(), background_.get(), graphs_.get()});

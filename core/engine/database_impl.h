@@ -62,6 +62,11 @@ class DatabaseImpl {
     // Whether this is a child process, forked after the database was opened. Threads and locks
     // belong to the parent then, so the child must not use the database.
     bool forked() const;
+    // For a write that cannot be applied. If an earlier write had the same idempotency key, returns
+    // the reply to that write, otherwise `refused`.
+    base::Result<reply::WriteReply> repeat_or_refuse(const base::Status& refused,
+                                                     const request::WriteOptions& options,
+                                                     index::StopToken stop);
 
   private:
     explicit DatabaseImpl(const OpenOptions& options);
@@ -130,11 +135,6 @@ class DatabaseImpl {
     base::Result<reply::WriteReply> commit(commit::Change& change,
                                            const request::WriteOptions& options,
                                            std::optional<write::WrittenBytes> points = {});
-    // For a write that cannot be applied. If an earlier write had the same idempotency key, returns
-    // the reply to that write, otherwise `refused`.
-    base::Result<reply::WriteReply> repeat_or_refuse(const base::Status& refused,
-                                                     const request::WriteOptions& options,
-                                                     index::StopToken stop);
     // An in-memory database counts everything it holds towards the memory budget: it cannot flush,
     // so only deletions free memory.
     bool counts_all() const { return options_.memory_bytes_max != 0 && options_.path.empty(); }

@@ -30,9 +30,9 @@ inline Kind kind_of(const RequestBody& body) {
 }
 
 struct WriteOptions {
-    std::optional<Durability> durability;  // else that of the database
-    uint32_t group_delay_ms = 0;           // for Durability::group; 0: the database's own delay
-    std::string idempotency_key;           // empty: none
+    std::optional<Durability> durability = {};  // else that of the database
+    uint32_t group_delay_ms = 0;       // for Durability::group; 0: the database's own delay
+    std::string idempotency_key = {};  // empty: none
 };
 
 // What a shard needs to know about the others, for its part of one stage of a search.

@@ -105,7 +105,8 @@ struct Catalogue {
     std::map<std::string, Collection> collections;
     std::map<std::string, std::string> aliases;
     static constexpr size_t first_late = 8;
-    uint64_t format = 0;  // all nodes can read it
+    uint64_t format = 0;                     // all nodes can read it
+    std::vector<uint64_t> recent_keys = {};  // of KeyedCommand, oldest first
 
     // Returns the first state of a cluster. Its nodes are numbered in this order.
     static Catalogue found(const std::vector<NodeRecord>& founders, uint64_t format = kFormat);

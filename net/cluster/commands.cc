@@ -210,6 +210,19 @@ Status run(Catalogue& catalogue, const SetReplicas& command) {
     return {};
 }
 
+Status run(Catalogue& catalogue, const KeyedCommand& keyed) {
+    constexpr size_t kRecentKeysMax = 1024;
+    std::vector<uint64_t>& keys = catalogue.recent_keys;
+    if (std::ranges::count(keys, keyed.key) != 0) return {};
+    GRAPE_ASSIGN(const Command command, decode_command(keyed.command));
+    if (std::holds_alternative<KeyedCommand>(command))
+        return Status::make_invalid("cluster: a command has two keys");
+    GRAPE_TRY(cluster::apply(catalogue, command));
+    if (keys.size() >= kRecentKeysMax) keys.erase(keys.begin());
+    keys.push_back(keyed.key);
+    return {};
+}
+
 }  // namespace
 
 Status apply(Catalogue& catalogue, const Command& command) {
@@ -227,6 +240,7 @@ Status apply(Catalogue& catalogue, const Command& command) {
 }
 
 uint64_t format_of(const Command& command) {
+    if (std::holds_alternative<KeyedCommand>(command)) return 5;
     const auto* key = std::get_if<AddShardKey>(&command);
     if ((key != nullptr && key->is_partial) || std::holds_alternative<AdvanceKey>(command))
         return 3;

@@ -123,10 +123,16 @@ struct AdvanceKey {
     KeyPhase from = KeyPhase::partial, to = KeyPhase::partial;
 };
 
+// Runs another command, unless one with the same key has succeeded recently.
+struct KeyedCommand {
+    uint64_t key = 0;  // the checksum of a client's idempotency key
+    std::string command;
+};
+
 using Command =
     std::variant<AddNode, DrainNode, RemoveNode, AddCollection, RemoveCollection, MarkStrict,
                  ChangeAliases, PlaceShard, SettleShard, RaiseFormat, DescribeNode, SetReplicas,
-                 AddShardKey, RemoveShardKey, SplitShard, AdvanceSplit, AdvanceKey>;
+                 AddShardKey, RemoveShardKey, SplitShard, AdvanceSplit, AdvanceKey, KeyedCommand>;
 
 template <>
 inline constexpr size_t kSizeInFormat0<Command> = 9;

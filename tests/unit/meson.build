@@ -57,6 +57,7 @@ unit_tests = {
     'core/engine/update_filter_test.cc', 'core/engine/upsert_ids_test.cc', 'core/engine/vector_kinds_test.cc',
     'core/engine/write_vectors_test.cc', 'core/engine/commit/commit_group_test.cc',
     'core/engine/commit/commit_queue_test.cc', 'core/engine/commit/log_uses_test.cc',
+    'core/engine/commit/idempotency_test.cc',
     'core/engine/commit/versions_test.cc', 'core/engine/snapshot/cache_loan_test.cc',
     'core/engine/snapshot/row_file_test.cc', 'core/engine/snapshot/row_set_cache_test.cc',
     'core/engine/snapshot/row_hints_test.cc',
@@ -108,6 +109,10 @@ endif
 if get_option('b_sanitize') == 'none'
   unit_tests += {'no_thread': {'sources': files('storage/no_thread_test.cc')}}
 endif
+libcurl = dependency('libcurl', required: false)
+if libcurl.found()
+  unit_tests += {'http_client': {'sources': files('core/http_client/curl_test.cc'), 'needs': libcurl, 'suites': ['extra']}}
+endif
 if get_option('server') and libraft.found()
   unit_tests += {'cluster': {'needs': [world_dep, host_dep], 'suites': ['server', 'extra'], 'sources': files(
     'net/cluster/cluster_test.cc', 'net/cluster/load_test.cc', 'net/cluster/shard_codec_test.cc',
@@ -119,7 +124,7 @@ endif
 long_cases = {
   'index': ['PackedGraph.finds_most_*', 'GraphData.*', 'Lists.reach_their_*', 'FastLayout.every_format_*',
     'FastLayout.skips_far_*', 'Partitions.reach_their_recall_on_badly_*', 'GraphSearch.one_long_vector_*'],
-  'engine': ['ChangeFeed.equals_a_model', 'Memory.a_commit_larger_*', 'FieldIndex.is_made_dropped_*'],
+  'engine': ['ChangeFeed.equals_a_model', 'Memory.a_commit_larger_*', 'FieldIndex.is_made_dropped_*', 'ReplicaKeys.*'],
   'maintenance': ['RowReuse.wraps_around', 'CutFiles.*', 'Tenants.searches_stay_right_*', 'Drafts.a_tenant_index_*',
     'FieldCompaction.agrees_with_a_map_*', 'Partitioned.the_setting_overrides_*'],
   'storage': ['Recovery.a_flip_in_a_synced_log_*'],

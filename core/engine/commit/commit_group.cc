@@ -26,6 +26,11 @@ bool CommitGroup::full() const {
     return batch_.size_bytes() > kBatchBytesMax || vector_bytes_ > kVectorBytesMax;
 }
 
+std::string CommitGroup::stored_key(const Change& change, uint64_t commit) const {
+    return services_.is_replica ? key_in_period(change.idempotency_key, commit)
+                                : change.idempotency_key;
+}
+
 Result<std::optional<storage::KeyUse>> CommitGroup::find_key(const std::string& key) const {
     const auto mine = used_keys_.find(key);
     if (mine != used_keys_.end()) return std::optional(mine->second);
@@ -33,7 +38,7 @@ Result<std::optional<storage::KeyUse>> CommitGroup::find_key(const std::string& 
                  services_.store->get(storage::idempotency_key(key)));
     if (!stored) return std::optional<storage::KeyUse>();
     GRAPE_ASSIGN(const storage::KeyUse use, storage::decode_key_use(*stored));
-    if (key_expired(use, database_.commit, services_.clock->wall_ms())) {
+    if (!services_.is_replica && key_expired(use, database_.commit, services_.clock->wall_ms())) {
         return std::optional<storage::KeyUse>();
     }
     return std::optional(use);
@@ -43,7 +48,12 @@ Result<std::optional<storage::KeyUse>> CommitGroup::find_key(const std::string& 
 // commit; otherwise claims the key for this commit.
 Status CommitGroup::use_key(Change& change, StagedCommit& staged) {
     if (change.idempotency_key.empty()) return {};
-    GRAPE_ASSIGN(const std::optional<storage::KeyUse> used, find_key(change.idempotency_key));
+    constexpr uint64_t kPeriod = base::limits::idempotency_key_commits_max;
+    const uint64_t commit = staged.commit();
+    GRAPE_ASSIGN(std::optional<storage::KeyUse> used, find_key(stored_key(change, commit)));
+    if (!used && services_.is_replica && commit >= kPeriod) {
+        GRAPE_ASSIGN(used, find_key(stored_key(change, commit - kPeriod)));
+    }
     if (used) {
         change.commit = used->commit;
         change.existed = used->version != storage::KeyUse::kNothingDeleted;
@@ -105,8 +115,9 @@ void CommitGroup::take(Change& change, std::unique_ptr<StagedCommit> staged) {
         const storage::KeyUse use{
             commit, change.existed ? change.version : storage::KeyUse::kNothingDeleted,
             services_.clock->wall_ms() + base::limits::idempotency_key_age_ms_max};
-        batch_.put(storage::idempotency_key(change.idempotency_key), storage::encode(use));
-        used_keys_[change.idempotency_key] = use;
+        const std::string key = stored_key(change, commit);
+        batch_.put(storage::idempotency_key(key), storage::encode(use));
+        used_keys_[key] = use;
     }
     applied_.push_back({&change, std::move(staged)});
 }

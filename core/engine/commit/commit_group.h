@@ -47,6 +47,7 @@ class CommitGroup {
         std::unique_ptr<StagedCommit> staged;
     };
     base::Status use_key(Change& change, StagedCommit& staged);
+    std::string stored_key(const Change& change, uint64_t commit) const;
     base::Result<std::optional<storage::KeyUse>> find_key(const std::string& key) const;
     void take(Change& change, std::unique_ptr<StagedCommit> staged);
     base::Status store_vectors();

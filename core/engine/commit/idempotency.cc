@@ -18,6 +18,10 @@ bool key_expired(const storage::KeyUse& use, uint64_t commit, uint64_t wall_ms) 
            commit >= use.commit + base::limits::idempotency_key_commits_max;
 }
 
+std::string key_in_period(std::string_view key, uint64_t commit) {
+    return base::cat(commit / base::limits::idempotency_key_commits_max, ':', key);
+}
+
 Result<bool> sweep_keys(const snapshot::Services& services, CommitQueue& commit_queue,
                         std::string& cursor) {
     const std::string prefix = storage::tree_prefix(storage::Tree::keys);
@@ -25,10 +29,16 @@ Result<bool> sweep_keys(const snapshot::Services& services, CommitQueue& commit_
     if (!cursor.empty()) iterator->seek(cursor);
     const uint64_t commit = services.snapshots.current()->commit();
     const uint64_t now_ms = services.clock->wall_ms();
+    // A replica waits one more period, for the copies of it that are being made.
+    const auto is_obsolete = [&](const storage::KeyUse& use) {
+        return services.is_replica
+                   ? commit >= use.commit + 3 * base::limits::idempotency_key_commits_max
+                   : key_expired(use, commit, now_ms);
+    };
     std::vector<std::string> expired;
     for (size_t i = 0; iterator->valid() && i < kKeysPerSlice; ++i, iterator->next()) {
         GRAPE_ASSIGN(const storage::KeyUse use, storage::decode_key_use(iterator->value()));
-        if (key_expired(use, commit, now_ms)) expired.emplace_back(iterator->key());
+        if (is_obsolete(use)) expired.emplace_back(iterator->key());
     }
     GRAPE_TRY(iterator->status());
     const bool more = iterator->valid();
@@ -40,7 +50,7 @@ Result<bool> sweep_keys(const snapshot::Services& services, CommitQueue& commit_
             GRAPE_ASSIGN(const std::optional<std::string> stored, services.store->get(key));
             if (!stored) continue;
             GRAPE_ASSIGN(const storage::KeyUse use, storage::decode_key_use(*stored));
-            if (key_expired(use, commit, now_ms)) staged.batch().remove(key);
+            if (is_obsolete(use)) staged.batch().remove(key);
         }
         return {};
     };

@@ -248,7 +248,7 @@ Body create_collection(const Context& context, const request::CreateCollection& 
     if (add.has_keys) add.shards = 1;
     if (const JsonValue* placement = settings ? settings->find(kPlacementSetting) : nullptr)
         GRAPE_TRY(plan_regions(context, request.config, *placement, sample, add));
-    const Status added = context.change_catalogue(add);
+    const Status added = context.change_catalogue_once(add);
     if (added.ok()) {
         GRAPE_TRY(change_keys(context, request.collection, settings).status());
         return boolean_reply(true);
@@ -281,7 +281,7 @@ Body run(const Context& context, const request::UpdateCollection& request) {
 }
 
 Body run(const Context& context, const request::DeleteCollection& request) {
-    const Status removed = context.change_catalogue(
+    const Status removed = context.change_catalogue_once(
         RemoveCollection{request.collection, context.consistency.first_shard});
     if (removed.code() != base::Code::not_found) GRAPE_TRY(removed);
     return boolean_reply(removed.ok());
@@ -316,7 +316,7 @@ Body run(const Context& context, const request::UpdateAliases& request) {
     ChangeAliases command;
     for (const request::AliasOperation& each : request.actions)
         command.changes.push_back(std::visit(AliasChange(), each));
-    GRAPE_TRY(context.change_catalogue(command));
+    GRAPE_TRY(context.change_catalogue_once(command));
     return boolean_reply(true);
 }
 

@@ -1,5 +1,8 @@
 #include "net/cluster/gateway/context.h"
+
 #include <thread>
+
+#include "core/base/checksum.h"
 
 namespace grape::net::cluster::gateway {
 
@@ -22,6 +25,12 @@ uint64_t Context::timeout_ms(bool is_read) const {
 
 Status Context::change_catalogue(const Command& command) const {
     return host.change_catalogue(command, timeout_ms(false)).status;
+}
+
+Status Context::change_catalogue_once(const Command& command) const {
+    if (idempotency_key.empty()) return change_catalogue(command);
+    return change_catalogue(
+        KeyedCommand{base::checksum(idempotency_key), *encode_command(command)});
 }
 
 Status Context::wait_for_split() const {

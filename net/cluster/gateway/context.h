@@ -35,11 +35,16 @@ struct Context {
     // Returns how long to try, including elections.
     uint64_t timeout_ms(bool is_read) const;
     base::Status change_catalogue(const Command& command) const;
+    // The same for a command that must not be applied again if the client repeats its request.
+    base::Status change_catalogue_once(const Command& command) const;
     // Pauses for a split, and updates the catalogue. Returns Code::busy when the time is over.
     base::Status wait_for_split() const;
     // Returns the request in the format of the cluster.
     base::Result<raft::Data> encode(const request::Request& part) const;
 
+    // For the writes to shards. Each shard gets at most one that succeeds, until this is cleared.
+    mutable std::string idempotency_key = request.write.idempotency_key;
+    mutable bool is_repeated = false;  // a shard has known the key
     mutable uint64_t split_waits = 0;
     // For the replies of shards, which are merged here.
     mutable base::MemoryHold memory{host.memory().replies(), host.memory().replies().bytes_max()};

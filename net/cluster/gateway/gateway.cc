@@ -128,18 +128,22 @@ struct Dispatch {
         erased.boolean_result = true;
         return reply::ReplyBody(erased);
     }
+    // Every write is durable in the logs.
+    Body operator()(request::Flush) const {
+        return reply::ReplyBody(reply::WriteReply{.boolean_result = true});
+    }
     template <typename Other>
     Body operator()(const Other& request) const {
         if constexpr (requires { run(context, request); }) {
             return run(context, request);
-        } else if constexpr (requires { request.collection.size(); }) {
-            if constexpr (is_read(request::kKindOf<Other>)) {
-                return read_collection(context, request);
-            } else {
-                return write(context, request);
-            }
+        } else if constexpr (!requires { request.collection.size(); } ||
+                             request::kKindOf<Other> == request::Kind::maintenance) {
+            return Status::make_unsupported(request::kOperations[request::index_of<Other>()].name,
+                                            ": not supported in a cluster");
+        } else if constexpr (is_read(request::kKindOf<Other>)) {
+            return read_collection(context, request);
         } else {
-            return Status::make_unsupported("request: not supported in a cluster");
+            return write(context, request);
         }
     }
 };
@@ -149,6 +153,12 @@ struct Dispatch {
 Result<reply::Reply> execute(host::Host& host, const Defaults& defaults,
                              const request::Request& request, Consistency& consistency) {
     const uint64_t begin_us = base::Clock::system().monotonic_us();
+    if (request.transaction != 0 || request::kind_of(request.body) == request::Kind::transaction) {
+        return Status::make_unsupported("transaction: not supported in a cluster; use ",
+                                        "batch_update within one shard, or if_version");
+    }
+    if (!request.write.idempotency_key.empty() && host.view()->catalogue->format < 5)
+        return needs_upgrade();
     const Context context = {host, consistency, request};
     Body body = std::visit(Dispatch{context, defaults}, request.body);
     while (body.status().code() == base::Code::retry) {  // a read has met a split

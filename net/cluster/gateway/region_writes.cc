@@ -189,8 +189,9 @@ Status RegionWriter::delete_other_copies(const Targets& kept) {
 // Setting an empty payload gives the copy that stays a later version than the others. A write with
 // a condition may have been skipped, so it `yields` to the other copy.
 Status RegionWriter::leave_one_copy(Targets written, bool yields) {
-    GRAPE_TRY(delete_other_copies(written));
     const Context& context = shards_->context();
+    // A repeated write has written nothing, so another copy may be the only one.
+    if (!context.is_repeated) GRAPE_TRY(delete_other_copies(written));
     const uint64_t end_ms = link::monotonic_ms() + context.timeout_ms(false);
     for (int round = 0; link::monotonic_ms() < end_ms; ++round) {
         if (round != 0) pause_randomly(round);
@@ -244,6 +245,7 @@ Status RegionWriter::write(const request::UpsertPoints& upsert) {
     if (parts.empty()) parts.emplace(0, empty);
     GRAPE_TRY(send_parts(*shards_, parts, sum_));
     if (targets.empty()) return {};
+    shards_->context().idempotency_key.clear();  // the next steps are safe to repeat
     const Status cleaned = leave_one_copy(std::move(targets), has_condition);
     if (cleaned.ok()) return {};
     return Status::make_unknown_outcome(
@@ -259,6 +261,7 @@ Status RegionWriter::write_in_place(const std::vector<PointId>& ids,
         GRAPE_ASSIGN(const Sharded::Parts parts, parts_of());
         Status sent = send_parts(*shards_, parts, sum_);
         if (sent.code() != Code::not_found || round == kRoundsMax) return sent;
+        shards_->context().idempotency_key.clear();  // shards may get other points now
         const std::map<PointId, Versions> before = found_;
         GRAPE_TRY(look_for(ids));
         const auto is_same = [](const auto& a, const auto& b) {

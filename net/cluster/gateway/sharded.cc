@@ -275,6 +275,7 @@ Sharded::Replies Sharded::send(const Parts& parts, Level level, bool is_check,
             own.room_bytes = 1;
         if (catalogue_->format >= 5 && request::kind_of(body) == request::Kind::points)
             own.wall_ms = base::Clock::system().wall_ms();
+        if (is_write(level)) own.write.idempotency_key = context_.idempotency_key;
         if (is_new && part != nullptr) own.part = std::make_shared<request::SearchPart>(*part);
     }
     if (is_write(level)) {

@@ -183,6 +183,8 @@ Status send_parts(const Sharded& shards, const Parts& parts,
                        status.ok() ? std::get_if<reply::WriteReply>(&*each.body) : nullptr) {
             if (sum && sum->points) *sum->points += done->points.value_or(0);
             if (!sum) sum = *done;
+            shards.context().is_repeated |= done->repeated;
+            sum->repeated = sum->repeated && done->repeated;
             sum->version = std::max(sum->version, done->version);
         }
         if (failure.ok() || status.code() == base::Code::unknown_outcome) failure = status;
@@ -193,7 +195,13 @@ Status send_parts(const Sharded& shards, const Parts& parts,
 Result<reply::WriteReply> write_to(const Sharded& shards, const request::RequestBody& body) {
     const host::WriteGate::Ticket running = shards.context().host.write_gate().enter(shards.name());
     std::optional<reply::WriteReply> sum;
-    GRAPE_TRY(send_whole(shards, body, sum));
+    const Status sent = send_whole(shards, body, sum);
+    // These codes invite the client to send the write again, perhaps with another key.
+    const bool may_pass = sent.code() == base::Code::busy || sent.code() == base::Code::full ||
+                          sent.code() == base::Code::closed;
+    if (may_pass && sum && !shards.context().request.write.idempotency_key.empty())
+        return Status::make_unknown_outcome("only some shards have the write: ", sent.message());
+    GRAPE_TRY(sent);
     if (!sum) return Status::make_internal("a shard has sent the wrong kind of reply");
     sum->durability = request::Durability::full;  // in the log
     return *sum;

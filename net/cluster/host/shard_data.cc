@@ -234,13 +234,16 @@ Result<raft::Data> ShardData::run(const raft::Entry& entry) {
     GRAPE_ASSIGN(request::Request request, decode_request(*entry.command));
     // Strict mode has been checked, because its rates and estimates differ between replicas.
     request = {.body = std::move(request.body),
-               .write = {},
+               .write = {.idempotency_key = std::move(request.write.idempotency_key)},
                .is_internal = true,
                .splits = request.splits,
                .room_bytes = request.room_bytes,
                .counts_indexes = request.counts_indexes,
                .wall_ms = request.wall_ms};
     Result<reply::Reply> reply = write(*entry.command, request);
+    // Another shard may be responsible for some of the points now, so a split must be reported.
+    if (is_refusal(reply.status().code()) && reply.status().code() != Code::retry)
+        reply = database->repeat_or_refuse(reply.status(), request.write);
     if (!reply.ok() && !is_refusal(reply.status().code())) return reply.status();
     GRAPE_ASSIGN(const uint64_t commit, database->last_commit());
     if (commit == applied_) GRAPE_TRY(database->commit_nothing());
