@@ -66,3 +66,9 @@ conformance() {
     failed=$((failed + worse))
     return "$status"
 }
+
+# conformance_through_url COMMAND...: the same with a handle that has a URL, if the build has the server.
+conformance_through_url() {
+    local server=$libraries/../net/server/grape-server
+    if [ -x "$server" ]; then conformance python3 -B "$root/tests/conformance/through_url.py" "$server" server "$@"; fi
+}

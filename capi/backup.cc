@@ -7,7 +7,7 @@ namespace grape::capi {
 
 using base::Status;
 
-Status BackUp::run(shared::Runner& runner) const {
+base::Result<engine::backup::BackupOptions> BackUp::options() const {
     GRAPE_TRY(check_path(path));
     if (!base::system::is_absolute(path)) return Status::make_invalid("path: not absolute");
     engine::backup::BackupOptions options;
@@ -20,14 +20,18 @@ Status BackUp::run(shared::Runner& runner) const {
         }
     }
     GRAPE_ASSIGN(options.key, read_key(key));
-    if (with_progress) options.progress = runner.progress();
-    return runner.database().back_up(options);
+    return options;
+}
+
+Status BackUp::run(shared::Runner& runner) const {
+    GRAPE_ASSIGN(engine::backup::BackupOptions given, options());
+    return runner.back_up(std::move(given), with_progress);
 }
 
 namespace {
 
 Status back_up(const grape_db* db, const char* path, const grape_backup_options* given) {
-    GRAPE_TRY(check_path(path));
+    GRAPE_TRY(check_directory(path));
     if (given != nullptr) GRAPE_TRY(check_size(*given, "grape_backup_options"));
     const grape_backup_options known = copy_options(given);
     if (known.flags != 0) {
@@ -41,7 +45,12 @@ Status back_up(const grape_db* db, const char* path, const grape_backup_options*
     OperationOf<BackUp> operation(
         absolute.c_str(), known.collection, key.empty() ? nullptr : key.c_str(),
         known.progress != nullptr || stopper.can_stop(), known.progress, known.progress_ctx);
-    return call.session().run(operation, stopper);
+    shared::Link* const link = call.session().link();
+    if (link == nullptr) return call.session().run(operation, stopper);
+    GRAPE_ASSIGN(engine::backup::BackupOptions options, operation.call.options());
+    options.progress = [&](uint64_t done, uint64_t total) { return operation.report(done, total); };
+    GRAPE_TRY(stopper.check());
+    return link->back_up(options, [&stopper] { return stopper.check(); });
 }
 
 }  // namespace

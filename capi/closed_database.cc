@@ -7,13 +7,13 @@
 #include "storage/directory/directory_keys.h"
 
 using grape::base::Status;
-using grape::capi::check_path;
+using grape::capi::check_directory;
 using grape::capi::read_key;
 
 grape_status grape_change_key(const char* path, const char* key, const char* new_key,
                               grape_error* error) noexcept {
     return grape::capi::guard(error, [&]() -> Status {
-        GRAPE_TRY(check_path(path));
+        GRAPE_TRY(check_directory(path));
         if (new_key == nullptr) return grape::capi::null_argument("new_key");
         GRAPE_ASSIGN(const std::string before, read_key(key));
         GRAPE_ASSIGN(const std::string after, read_key(new_key));
@@ -25,8 +25,8 @@ grape_status grape_salvage(const char* path, const char* new_path, const char* k
                            grape_buffer* report, grape_error* error) noexcept {
     grape::capi::clear_buffer(report);
     return grape::capi::guard(error, [&]() -> Status {
-        GRAPE_TRY(check_path(path));
-        if (new_path != nullptr) GRAPE_TRY(check_path(new_path));
+        GRAPE_TRY(check_directory(path));
+        if (new_path != nullptr) GRAPE_TRY(check_directory(new_path));
         if (report == nullptr) return grape::capi::null_argument("report");
         GRAPE_ASSIGN(const std::string user_key, read_key(key));
         GRAPE_ASSIGN(std::string json, grape::engine::salvage_database(

@@ -9,6 +9,7 @@
 #include "capi/handle.h"
 #include "capi/operation_of.h"
 #include "capi/options.h"
+#include "capi/remote/server_link.h"
 #include "core/base/limits.h"
 #include "core/base/system/machine.h"
 #include "core/base/system/process.h"
@@ -67,17 +68,38 @@ Result<engine::OpenOptions> engine_options(const char* path, const grape_open_op
     return options;
 }
 
+bool is_on_server(const char* path, const grape_open_options& given) {
+    return path != nullptr && remote::is_url(path) && (given.flags & GRAPE_OPEN_IN_MEMORY) == 0;
+}
+
+Result<std::unique_ptr<shared::Session>> open_session(const char* path,
+                                                      const grape_open_options& given,
+                                                      const LogSink& log) {
+    if (!is_on_server(path, given)) {
+        GRAPE_ASSIGN(engine::OpenOptions options, engine_options(path, given));
+        options.logger = log.logger();
+        return shared::Session::open(std::move(options), make_operation);
+    }
+    GRAPE_TRY(check_path(path));
+    GRAPE_ASSIGN(remote::Url url, remote::read_url(path, given.key != nullptr ? given.key : ""));
+    GRAPE_ASSIGN(std::unique_ptr<shared::Link> link, remote::connect(std::move(url), given));
+    return std::make_unique<shared::Session>(std::move(link));
+}
+
 uint32_t submit_waiting_max(const grape_open_options& given) {
     return given.submit_waiting_max != 0 ? given.submit_waiting_max : 4096;
 }
 
 // The pool starts its threads when requests are submitted, so an unused pool costs nothing.
-void make_pools(const grape_open_options& given, OpenDatabase& opened) {
+void make_pools(const grape_open_options& given, bool waits_for_server, OpenDatabase& opened) {
     base::ThreadPool::Options options;
     options.threads_max =
         given.submit_threads_max != 0
             ? given.submit_threads_max
             : std::min(base::system::usable_machine().cores, base::limits::submit_threads_max);
+    constexpr uint32_t kServerThreadsMin = 32;
+    if (waits_for_server && given.submit_threads_max == 0)
+        options.threads_max = std::max(options.threads_max, kServerThreadsMin);
     options.waiting_max = submit_waiting_max(given);
     opened.pool = std::make_unique<base::ThreadPool>(options);
     if (given.submit_threads_max != 0 || !base::system::kHasThreads) return;
@@ -90,16 +112,14 @@ void make_pools(const grape_open_options& given, OpenDatabase& opened) {
 Status open(const char* path, const grape_open_options* given, const grape_open_options& copy,
             std::unique_ptr<LogSink> log, grape_db** out) {
     GRAPE_TRY(check_options(given, copy));
-    GRAPE_ASSIGN(engine::OpenOptions options, engine_options(path, copy));
-    options.logger = log->logger();
     GRAPE_ASSIGN(Claim claim, Claim::take());
     auto opened = std::make_unique<OpenDatabase>();
     opened->log = std::move(log);
     opened->process = base::system::process_id();
     opened->close_timeout_ms = copy.close_timeout_ms;
     opened->completions = std::make_unique<CompletionQueue>(submit_waiting_max(copy));
-    make_pools(copy, *opened);
-    GRAPE_ASSIGN(opened->session, shared::Session::open(std::move(options), make_operation));
+    make_pools(copy, is_on_server(path, copy), *opened);
+    GRAPE_ASSIGN(opened->session, open_session(path, copy, *opened->log));
     *out = claim.publish(std::move(opened));
     return {};
 }

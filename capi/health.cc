@@ -5,7 +5,7 @@
 namespace grape::capi {
 
 base::Status CheckHealth::run(shared::Runner& runner) {
-    GRAPE_ASSIGN(const engine::Health health, runner.database().health());
+    GRAPE_ASSIGN(const engine::Health health, runner.health());
     level = static_cast<int32_t>(health.level());
     give_buffer(report.get(), health.to_json());
     return {};

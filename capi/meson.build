@@ -5,6 +5,8 @@ capi_sources = files(
   'make_operation.cc', 'message.cc', 'options.cc', 'register_embedder.cc', 'request.cc',
   'rest.cc', 'simple_read.cc', 'simple_write.cc', 'submit.cc', 'texts.cc', 'version.cc',
   'deprecated_functions.cc', 'deprecated/old_error.cc',
+  'remote/backup_receiver.cc', 'remote/heartbeat.cc', 'remote/host_transport.cc', 'remote/protocol.cc',
+  'remote/server_link.cc', 'remote/url.cc',
   'shared/connection.cc', 'shared/operation.cc', 'shared/protocol.cc', 'shared/server.cc',
   'shared/session.cc', 'shared/stopper.cc', 'shared/wire.cc',
   'arrow/column.cc', 'arrow/read.cc', 'arrow/table_builder.cc', 'arrow/upsert.cc',

@@ -8,6 +8,7 @@
 #include "capi/buffer.h"
 #include "capi/guard.h"
 #include "core/base/limits.h"
+#include "core/base/split.h"
 #include "core/reply/reply_flat.h"
 #include "core/reply/reply_json.h"
 #include "core/request/decode/request_json.h"
@@ -29,6 +30,10 @@ Status decode_flatbuffers(std::string_view message, MessageLife life, Decoded& o
 
 uint32_t without_flags(uint32_t encoding) {
     return encoding & ~uint32_t{GRAPE_BINARY_PAYLOADS | GRAPE_COLUMNS};
+}
+
+bool is_json(uint32_t encoding) {
+    return encoding == GRAPE_JSON || without_flags(encoding) == GRAPE_MIXED;
 }
 
 reply::PointsForm form_of(uint32_t encoding) {
@@ -86,7 +91,7 @@ Status decode(const Message& message, MessageLife life, Decoded& out) {
     GRAPE_ASSIGN(out.blobs, check_message(message));
     GRAPE_TRY(out.memory.grow(decoded_bytes(message, life), "request"));
     const std::string_view bytes(message.data, message.size);
-    if (message.encoding == GRAPE_JSON || without_flags(message.encoding) == GRAPE_MIXED) {
+    if (is_json(message.encoding)) {
         GRAPE_ASSIGN(out.request,
                      request::decode::decode_request_json(bytes, out.blobs, &out.memory));
     } else if (without_flags(message.encoding) == GRAPE_FLATBUFFERS) {
@@ -98,6 +103,22 @@ Status decode(const Message& message, MessageLife life, Decoded& out) {
     out.request.wants_columns = form_of(message.encoding) == reply::PointsForm::columns;
     out.request.wants_flat = message.encoding != GRAPE_JSON;
     return {};
+}
+
+std::string_view json_of(const Message& message) {
+    return is_json(message.encoding) ? std::string_view(message.data, message.size) : "";
+}
+
+Result<std::string_view> request_name(const Message& message) {
+    std::string_view first = json_of(message);
+    base::take_until('"', first);
+    first = base::take_until('"', first);
+    const auto* const found =
+        std::ranges::find(request::kOperations, first, &request::Operation::name);
+    if (found != std::end(request::kOperations)) return found->name;
+    Decoded decoded;
+    GRAPE_TRY(decode(message, MessageLife::outlives_request, decoded));
+    return request::kOperations[decoded.request.body.index()].name;
 }
 
 bool writes(const request::Request& request) {

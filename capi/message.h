@@ -44,6 +44,11 @@ base::Result<std::vector<request::RequestBlob>> check_message(const Message& mes
 // Decodes the message into `out`. Reserves an estimate of the memory in `out.memory` first, and
 // returns Code::nomem if it exceeds the limit.
 base::Status decode(const Message& message, MessageLife life, Decoded& out);
+// Returns the message if it is JSON, and otherwise "".
+std::string_view json_of(const Message& message);
+// Returns the name of the request in request::kOperations. The usual JSON is not decoded for that,
+// so it may have members that only a newer server knows.
+base::Result<std::string_view> request_name(const Message& message);
 // Whether the request can change the database.
 bool writes(const request::Request& request);
 // Encodes the reply into `out`, which must be cleared. If there is no memory for the reply to a

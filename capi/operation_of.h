@@ -5,6 +5,8 @@
 //
 // Such a struct is listed in AllCalls and has these members:
 //
+//   title()           the request that it runs, or the name of its own path on a server
+//   json(), points()  see shared::Operation; missing if there are none
 //   run(runner)       checks the arguments, runs the call and sets the results
 //   arguments(wire)   passes the arguments to a shared::Writer or from a shared::Reader
 //   results(wire)     the same for the results; missing if there are none
@@ -30,7 +32,8 @@ namespace grape::capi {
 
 template <typename... Functions>
 struct CallList {
-    // The place in the list, from 1, names the type in messages between processes.
+    // The place in the list, from 1, names the type in messages. Servers of other versions rely on
+    // it, and on the arguments and results of each type: add new types only at the end.
     template <typename Function>
     static constexpr uint32_t number_of() {
         static_assert((std::is_same_v<Function, Functions> || ...));
@@ -61,6 +64,16 @@ class OperationOf final : public shared::Operation {
     Function call;
 
     uint32_t number() const override { return AllCalls::number_of<Function>(); }
+    base::Result<std::string_view> name() const override { return call.title(); }
+    std::string_view json() const override {
+        if constexpr (requires { call.json(); }) return call.json();
+        return {};
+    }
+    std::optional<uint64_t> points() const override {
+        if constexpr (requires { call.texts; }) return std::nullopt;
+        if constexpr (requires { call.points(); }) return call.points();
+        return 0;
+    }
     base::Status check() const override {
         if constexpr (requires { call.check(); }) return call.check();
         return {};

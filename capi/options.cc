@@ -1,6 +1,7 @@
 #include "capi/options.h"
 
 #include "capi/guard.h"
+#include "capi/remote/url.h"
 #include "core/base/file.h"
 #include "core/base/limits.h"
 #include "core/base/utf8.h"
@@ -26,6 +27,12 @@ Status check_path(const char* path) {
     if (path == nullptr) return null_argument("path");
     if (*path == '\0') return Status::make_invalid("path: must not be empty");
     return base::is_utf8(path) ? Status() : Status::make_invalid("path: not UTF-8");
+}
+
+Status check_directory(const char* path) {
+    GRAPE_TRY(check_path(path));
+    if (!remote::is_url(path)) return {};
+    return Status::make_invalid("path: must be a directory of this machine, not a URL");
 }
 
 base::Result<std::string> absolute_path(const char* path) {

@@ -60,6 +60,8 @@ void init_options(Options* options, uint32_t struct_size, Options defaults) noex
 
 // Returns an error unless `path` is UTF-8 and not empty.
 base::Status check_path(const char* path);
+// The same for a function that takes no URL.
+base::Status check_directory(const char* path);
 // Puts the working directory before a relative path.
 base::Result<std::string> absolute_path(const char* path);
 

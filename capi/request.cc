@@ -23,11 +23,10 @@ uint64_t row_bytes_of(const grape_blob& blob) {
 
 Status SendRequest::run(shared::Runner& runner) {
     Decoded decoded;
-    decoded.memory = runner.database().hold_memory();
+    decoded.memory = runner.hold_memory();
     if (shortcut == nullptr || !shortcut(decoded))
         GRAPE_TRY(decode(message, MessageLife::outlives_request, decoded));
-    GRAPE_ASSIGN(const bool is_ready,
-                 texts.fill(decoded.request.body, runner.database(), decoded.memory));
+    GRAPE_ASSIGN(const bool is_ready, texts.fill(decoded.request.body, runner, decoded.memory));
     if (!is_ready) return {};
     GRAPE_ASSIGN(const reply::Reply result, runner.execute(decoded.request));
     return with_reply ? encode_or_say_done(result, message.encoding, reply.get()) : Status();

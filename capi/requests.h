@@ -7,6 +7,7 @@
 
 #include "capi/message.h"
 #include "capi/operation_of.h"
+#include "capi/remote/protocol.h"
 #include "capi/texts.h"
 
 namespace grape::capi {
@@ -20,6 +21,8 @@ struct SendRequest {
     // Decodes the message in a faster way. If it returns false, the usual way finds the error.
     std::function<bool(Decoded&)> shortcut = nullptr;
 
+    base::Result<std::string_view> title() const { return request_name(message); }
+    std::string_view json() const { return json_of(message); }
     base::Status check() const { return check_message(message).status(); }
     base::Status run(shared::Runner& runner);
     base::Result<bool> compute_vectors();
@@ -53,6 +56,8 @@ struct CallRest {
     Buffer reply = {};
     TextVectors texts = {};
 
+    std::string_view title() const;
+    std::string_view json() const { return {body, body_bytes}; }
     base::Status check() const;
     base::Status run(shared::Runner& runner);
     base::Result<bool> compute_vectors();
@@ -81,6 +86,8 @@ struct BackUp {
     grape_backup_fn report = nullptr;
     void* report_ctx = nullptr;
 
+    static std::string_view title() { return remote::kBackUp; }
+    base::Result<engine::backup::BackupOptions> options() const;
     base::Status run(shared::Runner& runner) const;
     bool may_write() const { return true; }  // the copy
     bool progress(uint64_t done, uint64_t total) const {
@@ -98,6 +105,7 @@ struct CheckHealth {
     int32_t level = 0;
     Buffer report = {};
 
+    static std::string_view title() { return remote::kHealth; }
     base::Status run(shared::Runner& runner);
     void arguments(auto&) {}
     void results(auto& wire) {

@@ -6,6 +6,7 @@
 
 #include "capi/guard.h"
 #include "capi/requests.h"
+#include "core/rest/routes.h"
 
 namespace grape::capi {
 namespace {
@@ -23,6 +24,13 @@ rest::HttpRequest http_request(const CallRest& call) {
 
 }  // namespace
 
+std::string_view CallRest::title() const {
+    const std::optional<rest::Match> match = rest::find_route(method, path);
+    const bool writes =
+        match ? remote::is_for_writes(match->route->permission) : view(method) != "GET";
+    return writes ? remote::kRestWrite : remote::kRest;
+}
+
 Status CallRest::check() const {
     if (method == nullptr) return null_argument("method");
     if (path == nullptr) return null_argument("path");
@@ -31,16 +39,15 @@ Status CallRest::check() const {
 
 Status CallRest::run(shared::Runner& runner) {
     GRAPE_TRY(check());
-    base::MemoryHold memory = runner.database().hold_memory();
+    base::MemoryHold memory = runner.hold_memory();
     const Message message{GRAPE_JSON, body, body_bytes, nullptr, 0};
     GRAPE_TRY(memory.grow(decoded_bytes(message, MessageLife::outlives_request), "request"));
     const auto execute = [&](request::Request&& request) -> Result<reply::Reply> {
-        GRAPE_ASSIGN(const bool is_ready, texts.fill(request.body, runner.database(), memory));
+        GRAPE_ASSIGN(const bool is_ready, texts.fill(request.body, runner, memory));
         if (!is_ready) return Status::make_cancelled("not run");
         return runner.execute(request);
     };
-    const auto keys = [&](const std::string& name) { return runner.database().shard_keys(name); };
-    rest::HttpReply answer = rest::respond(http_request(*this), {execute, keys});
+    rest::HttpReply answer = runner.respond(http_request(*this), execute);
     if (texts.are_missing) return {};
     give_buffer(reply.get(), std::move(answer.body));
     status = answer.status;

@@ -14,6 +14,7 @@ struct CreateCollection {
     int32_t distance = 0;
     uint32_t flags = 0;
 
+    static std::string_view title() { return "create_collection"; }
     base::Status run(shared::Runner& runner) const;
     bool may_write() const { return true; }
     void arguments(auto& wire) {
@@ -27,6 +28,7 @@ struct CreateCollection {
 struct DeleteCollection {
     const char* name = nullptr;
 
+    static std::string_view title() { return "delete_collection"; }
     base::Status run(shared::Runner& runner) const;
     bool may_write() const { return true; }
     void arguments(auto& wire) { wire.text(name); }
@@ -41,6 +43,9 @@ struct Upsert {
     const char* const* payloads = nullptr;
     std::vector<const char*> received = {};  // the payloads, if another process has sent them
 
+    static std::string_view title() { return "upsert_points"; }
+    std::string_view json() const;
+    uint64_t points() const { return count; }
     base::Status check() const;
     base::Status run(shared::Runner& runner) const;
     bool may_write() const { return true; }
@@ -63,6 +68,7 @@ struct DeletePoints {
     const uint64_t* ids = nullptr;
     uint64_t count = 0;
 
+    static std::string_view title() { return "delete_points"; }
     base::Status check() const;
     base::Status run(shared::Runner& runner) const;
     bool may_write() const { return true; }
@@ -84,6 +90,8 @@ struct Search {
     std::vector<float> scores = {};
     Buffer payloads = {};
 
+    static std::string_view title() { return "query_points"; }
+    std::string_view json() const { return filter != nullptr ? filter : ""; }
     base::Status check() const;
     base::Status run(shared::Runner& runner);
     void arguments(auto& wire) {
@@ -106,6 +114,7 @@ struct Get {
     uint64_t id = 0;
     Buffer payload = {};
 
+    static std::string_view title() { return "get_points"; }
     base::Status run(shared::Runner& runner);
     void arguments(auto& wire) {
         wire.text(collection);
@@ -119,6 +128,8 @@ struct Count {
     const char* filter = nullptr;
     uint64_t count = 0;
 
+    static std::string_view title() { return "count_points"; }
+    std::string_view json() const { return filter != nullptr ? filter : ""; }
     base::Status run(shared::Runner& runner);
     void arguments(auto& wire) {
         wire.text(collection);
@@ -128,6 +139,7 @@ struct Count {
 };
 
 struct Flush {
+    static std::string_view title() { return "flush"; }
     base::Status run(shared::Runner& runner) const;
     void arguments(auto&) {}
 };

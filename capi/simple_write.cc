@@ -1,5 +1,7 @@
 // grape_create_collection(), grape_delete_collection(), grape_upsert(), grape_delete() and
 // grape_flush(). They build the same request structs as the message decoders.
+#include <algorithm>
+#include <cstring>
 #include <string>
 #include <utility>
 
@@ -86,6 +88,15 @@ Status Upsert::run(shared::Runner& runner) const {
         GRAPE_ASSIGN(point.payload, payload_of(payloads[i], i));
     }
     return execute(runner, std::move(request)).status();
+}
+
+// Received payloads follow each other in their message.
+std::string_view Upsert::json() const {
+    const auto is_set = [](const char* payload) { return payload != nullptr; };
+    const auto first = std::ranges::find_if(received, is_set);
+    if (first == received.end()) return {};
+    const char* const last = *std::find_if(received.rbegin(), received.rend(), is_set);
+    return {*first, last + std::strlen(last)};
 }
 
 void Upsert::pass_payloads(shared::Writer& out) const {

@@ -11,6 +11,7 @@
 #include "capi/guard.h"
 #include "capi/handle.h"
 #include "capi/requests.h"
+#include "capi/shared/local_runner.h"
 #include "core/base/thread_pool.h"
 
 namespace grape::capi {
@@ -134,8 +135,8 @@ class SubmittedRequest final : public base::ThreadPool::Task {
     Status run_decoded(grape_buffer* out) {
         shared::Stopper stopper(session_, &is_cancelled_);
         TextVectors texts{&models_, &stopper};
-        GRAPE_TRY(
-            texts.fill(decoded_->request.body, *session_.database(), decoded_->memory).status());
+        shared::LocalRunner runner(*session_.database(), {}, nullptr);
+        GRAPE_TRY(texts.fill(decoded_->request.body, runner, decoded_->memory).status());
         GRAPE_ASSIGN(const reply::Reply reply,
                      session_.database()->execute(decoded_->request, &is_cancelled_,
                                                   !is_read_ || is_slow_ ? &stopper : nullptr));

@@ -29,15 +29,15 @@ Status TextVectors::compute(request::RequestBody& body) {
     return {};
 }
 
-Result<bool> TextVectors::fill(request::RequestBody& body, const engine::Database& database,
+Result<bool> TextVectors::fill(request::RequestBody& body, shared::Runner& runner,
                                base::MemoryHold& memory) {
     embed::Documents documents(body);
     if (documents.empty()) return true;
     const embed::CheckStop check_stop = check_stop_for(body);
     if (vectors.empty()) {
         if (models == nullptr) {
-            are_missing = true;
-            return false;
+            are_missing = !runner.computes(documents);
+            return !are_missing;
         }
         GRAPE_ASSIGN(vectors, documents.embed(*models, check_stop));
         uint64_t bytes = 0;
@@ -46,9 +46,9 @@ Result<bool> TextVectors::fill(request::RequestBody& body, const engine::Databas
     }
     const embed::Documents::Collections collections = {
         [&](const std::string& name, const std::string& vector) {
-            return database.bm25_texts(name, vector);
+            return runner.bm25_texts(name, vector);
         },
-        [&](const std::string& message) { database.warn_once(message); }};
+        [&](const std::string& message) { runner.warn_once(message); }};
     GRAPE_TRY(documents.replace(vectors, collections, check_stop));
     return true;
 }

@@ -23,9 +23,9 @@ struct TextVectors {
 
     // Computes the vectors of the request's texts.
     base::Status compute(request::RequestBody& body);
-    // Replaces the texts by their vectors. Returns false and sets `are_missing` if they have to be
-    // computed in another process.
-    base::Result<bool> fill(request::RequestBody& body, const engine::Database& database,
+    // Replaces the texts by their vectors, unless the runner will. Returns false and sets
+    // `are_missing` if they have to be computed in another process.
+    base::Result<bool> fill(request::RequestBody& body, shared::Runner& runner,
                             base::MemoryHold& memory);
 
     void arguments(shared::Writer& out) const;

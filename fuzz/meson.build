@@ -18,7 +18,8 @@ if has_command
   fuzz_targets += {'fuzz_import': [readers_dep, grape_dep]}
 endif
 if get_option('server')
-  fuzz_targets += {'fuzz_grpc': server_dep, 'fuzz_http1': http_dep, 'fuzz_http2': http_dep}
+  fuzz_targets += {'fuzz_grpc': server_dep, 'fuzz_http1': http_dep, 'fuzz_http2': http_dep,
+    'fuzz_url_call': server_dep}
   if libraft.found()
     fuzz_targets += {'fuzz_peer': host_dep}
   endif

@@ -68,7 +68,7 @@ type Database struct {
 }
 
 // Open opens the database in a directory, which is created if necessary. The path ":memory:" creates
-// a database without files.
+// a database without files, and a URL connects to a server or a cluster (docs/url.md).
 func Open(path string, options ...Options) (*Database, error) {
 	if err := checkText(path); err != nil {
 		return nil, err

@@ -53,6 +53,16 @@ all_called() {
     return "$missing"
 }
 
+# The example needs the library of the server, which not every build has.
+cluster_example() {
+    local folder=$libraries/../net/server
+    printf 'Name: grape_server\nDescription: the library to test\nVersion: 0\nCflags: -I%s\nLibs: -L%s -lgrape_server\n' \
+        "$root/capi/include" "$folder" > "$work/grape_server.pc"
+    (cd "$root/examples/go-cluster" && [ -z "$(gofmt -l .)" ] && export CGO_LDFLAGS="$CGO_LDFLAGS -L$folder" &&
+        go vet . && go build -o "$work/cluster" .)
+    LD_LIBRARY_PATH=$folder:$LD_LIBRARY_PATH "$work/cluster" | grep 'the other nodes have 100 points'
+}
+
 check formatting
 check python3 "$root/tools/generate/flat_tables.py" --check
 check go vet ./...
@@ -62,4 +72,6 @@ check ../memory.sh "$libraries" "$work/memory"
 mkdir "$work/coverage"
 go build -cover -coverpkg=.,./internal/conformance -o "$work/conformance" ./internal/conformance
 conformance env GOCOVERDIR="$work/coverage" "$work/conformance" "$root"/tests/conformance/*.json
+conformance_through_url env GOCOVERDIR="$work/coverage" "$work/conformance" "$root"/tests/conformance/*.json
 check all_called
+if [ -e "$libraries/../net/server/libgrape_server.so" ]; then check cluster_example; fi

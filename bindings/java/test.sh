@@ -17,10 +17,8 @@ build() {
     return 1
 }
 
-cases() {
-    "$JAVA_HOME/bin/java" -Xcheck:jni --enable-native-access=ALL-UNNAMED -cp target/classes:target/test-classes \
-        io.github.grapedb.Conformance "$root"/tests/conformance/*.json
-}
+cases=(-Xcheck:jni --enable-native-access=ALL-UNNAMED -cp target/classes:target/test-classes
+    io.github.grapedb.Conformance "$root"/tests/conformance/*.json)
 
 # memory: checks that a direct buffer is not copied. The heap has a fixed size and is in memory from the start,
 # and no code is compiled meanwhile, so that only the library needs more memory.
@@ -48,9 +46,10 @@ for home in $(realpath /usr/lib/jvm/*/ | sort -u); do
     echo "$home"
     check build "${goals[@]}"
     goals=(surefire:test -Dtest=DatabaseTest) # the classes are built
-    conformance cases
+    conformance "$JAVA_HOME/bin/java" "${cases[@]}"
     check jni_errors
 done
 # This also fails if no JDK was found.
 check without_skips 'Skipped: [1-9]' cat target/surefire-reports/*.txt
 check memory
+conformance_through_url "$JAVA_HOME/bin/java" "${cases[@]}"

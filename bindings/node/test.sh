@@ -18,3 +18,4 @@ check without_skips ' (skipped|todo) [1-9][0-9]*$' node test/closing.test.mjs
 # With a small heap, and without the optimising compiler, whose first use needs 4 MiB.
 check ../memory.sh "$libraries" node --max-semi-space-size=1 --no-opt test/memory.mjs
 conformance node "$root/tests/conformance/runner.mjs" . "$root"/tests/conformance/*.json
+conformance_through_url node "$root/tests/conformance/runner.mjs" . "$root"/tests/conformance/*.json

@@ -43,3 +43,4 @@ check cargo doc --no-deps --quiet
 check readme
 check ../memory.sh "$libraries" cargo test --quiet --test memory --
 conformance without_skips '; [1-9][0-9]* ignored' cargo test --quiet # with all other tests
+conformance_through_url cargo test --quiet --test conformance

@@ -8,6 +8,7 @@
 #include <new>
 
 #include "capi/include/grape/grape.h"
+#include "capi/shared/local_runner.h"
 #include "core/base/nomem.h"
 #include "core/request/validate.h"
 
@@ -307,7 +308,7 @@ Status Server::run(const Socket& socket, Operation& operation, Reader arguments)
             const auto progress = [&](uint64_t done, uint64_t total) {
                 return report(socket, done, total);
             };
-            Runner runner(database_, std::move(options), progress, &stop);
+            LocalRunner runner(database_, std::move(options), progress, &stop);
             status = runner.run(operation);
             has_written = runner.has_written();
             // Without a reply, the client repeats the read on the next owner.

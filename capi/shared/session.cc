@@ -4,6 +4,7 @@
 #include <chrono>
 #include <new>
 
+#include "capi/shared/local_runner.h"
 #include "core/base/clock.h"
 #include "core/base/nomem.h"
 #include "core/base/random.h"
@@ -94,21 +95,41 @@ Status Session::run_here(Operation& operation, request::WriteOptions options,
     const auto progress = [&](uint64_t done, uint64_t total) {
         return (stopper == nullptr || stopper->check().ok()) && operation.report(done, total);
     };
-    return Runner(*database(), std::move(options), progress, stopper).run(operation);
+    return LocalRunner(*database(), std::move(options), progress, stopper).run(operation);
 }
 
 Status Session::run_elsewhere(Operation& operation, Stopper& stopper) {
     GRAPE_TRY(operation.check());
+    bool is_unanswered = false;
+    const Status status = base::catch_nomem([&] {
+        return link_ != nullptr ? run_on_server(operation, stopper, is_unanswered)
+                                : run_on_owner(operation, stopper, is_unanswered);
+    });
+    if (!is_unanswered || status.code() == Code::unknown_outcome || !may_write(operation))
+        return status;
+    return Status::make_unknown_outcome(
+        "the request was sent, but its reply is missing: ",
+        status.ok() ? "it failed when it was repeated" : status.message());
+}
+
+Status Session::run_on_server(Operation& operation, Stopper& stopper, bool& is_unanswered) {
+    std::optional<bool> writes;  // finding it out decodes the request
+    const Waiting stop = [&]() -> Status {
+        if (stops_reads_ && !writes) writes = may_write(operation);
+        if (writes == false) return Status::make_closed("the database is being closed");
+        return stopper.check();
+    };
+    return link_->run(operation, stop, is_unanswered);
+}
+
+Status Session::run_on_owner(Operation& operation, Stopper& stopper, bool& is_unanswered) {
     request::WriteOptions options;
     options.durability = options_.durability;
     options.group_delay_ms = options_.group_delay_ms;
     options.idempotency_key = base::cat("shared-", key_prefix_, "-", ++last_key_);
-    bool is_unanswered = false;
-    const Status status = base::catch_nomem(
-        [&] { return run_until_answered(operation, options, stopper, is_unanswered); });
-    if (!is_unanswered || is_certain(status) || !may_write(operation)) return status;
-    return Status::make_unknown_outcome("the request was sent, but its reply is missing: ",
-                                        status.message());
+    Status status = run_until_answered(operation, options, stopper, is_unanswered);
+    is_unanswered = is_unanswered && !is_certain(status);
+    return status;
 }
 
 Status Session::run_until_answered(Operation& operation, const request::WriteOptions& options,

@@ -1,6 +1,6 @@
 // Session: the access of one handle to its database. If the handle shares the database, another
 // process may have it open. Then the session sends its operations there, and opens the database
-// itself when that process has ended.
+// itself when that process has ended. With a link, it sends them to a server.
 //
 // Invariants: once a session has opened the database, it keeps it open until close(). An operation
 // that was interrupted is repeated with the same idempotency key, so that a write is applied once.
@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "capi/shared/connection.h"
+#include "capi/shared/link.h"
 #include "capi/shared/operation.h"
 #include "capi/shared/server.h"
 #include "capi/shared/stopper.h"
@@ -26,10 +27,13 @@ class Session {
     // `make_operation` may be null otherwise.
     static base::Result<std::unique_ptr<Session>> open(engine::OpenOptions options,
                                                        MakeOperation make_operation);
+    explicit Session(std::unique_ptr<Link> link) : link_(std::move(link)) {}
     Session(const Session&) = delete;
     Session& operator=(const Session&) = delete;
 
     base::Status run(Operation& operation, Stopper& stopper);
+    // Null unless the database is on a server.
+    Link* link() const { return link_.get(); }
     // The database, or null while another process has it open.
     engine::Database* database() const { return opened_.load(std::memory_order_acquire); }
     // Ends running reads, so that close() does not wait for them, and accepts no more operations of
@@ -44,6 +48,10 @@ class Session {
     base::Status run_here(Operation& operation, request::WriteOptions options,
                           Stopper* stopper) const;
     base::Status run_elsewhere(Operation& operation, Stopper& stopper) GRAPE_EXCLUDES(mutex_);
+    // These two set `is_unanswered` if they fail although an attempt may have been run.
+    base::Status run_on_server(Operation& operation, Stopper& stopper, bool& is_unanswered);
+    base::Status run_on_owner(Operation& operation, Stopper& stopper, bool& is_unanswered)
+        GRAPE_EXCLUDES(mutex_);
     // Sets `is_unanswered` if an earlier attempt may have been run.
     base::Status run_until_answered(Operation& operation, const request::WriteOptions& options,
                                     Stopper& stopper, bool& is_unanswered) GRAPE_EXCLUDES(mutex_);
@@ -57,7 +65,8 @@ class Session {
     void keep_connection(Connection connection) GRAPE_EXCLUDES(mutex_);
 
     engine::OpenOptions options_;
-    const MakeOperation make_operation_;
+    const MakeOperation make_operation_ = nullptr;
+    const std::unique_ptr<Link> link_;
     uint64_t key_prefix_ = 0;
     std::atomic<uint64_t> last_key_{0};
     std::atomic<engine::Database*> opened_{nullptr};

@@ -1,5 +1,5 @@
-// Writer and Reader: the arguments and results of a call as bytes, for another process on the same
-// machine that runs the same version of the library.
+// Writer and Reader: the arguments and results of a call as bytes, for another process or for a
+// server.
 //
 // Both have the same member functions, so one list of members describes both directions. Every
 // value starts at a multiple of 8 bytes, so that the receiver can use arrays in place.

@@ -122,6 +122,12 @@ void Documents::add(std::variant<request::VectorInput*, request::Example*> place
     uses_.push_back({place, &batch, found->second, target});
 }
 
+bool Documents::has_only_models_of(const Models& models) const {
+    return std::ranges::all_of(batches_, [&models](const auto& each) {
+        return models.find(each.second.documents.front()->model) != nullptr;
+    });
+}
+
 Result<std::vector<Vector>> Documents::embed(const Embedder* embedder, const Batch& batch,
                                              const base::JsonValue& options,
                                              const CheckStop& check_stop) {

@@ -22,6 +22,7 @@ class Documents {
     explicit Documents(request::RequestBody& body);
 
     bool empty() const { return uses_.empty(); }
+    bool has_only_models_of(const Models& models) const;
     // Computes the vectors. Equal texts are computed once, and each model is called once for the
     // points and once for the searches, unless they have different options.
     base::Result<std::vector<Vector>> embed(const Models& models,

@@ -37,10 +37,11 @@ descriptor_source = custom_target('descriptor_source', input: descriptor_set, ou
   command: embed_file + ['grape::net::server::grpc::kDescriptorSet', '@INPUT@', '@OUTPUT@'],
 )
 
-call_needs = [http_dep, dependency('libarchive'), dependency('libcurl'), dependency('yaml-cpp', include_type: 'system')]
+call_needs = [http_dep, dependency('libarchive'), dependency('yaml-cpp', include_type: 'system')]
 call_lib = static_library('grape_call', dashboard_sources,
   'access/keys.cc', 'access/rights.cc', 'access/token.cc', 'call/call.cc', 'call/change_stream.cc', 'call/feeds.cc',
-  'call/key_copy.cc', 'call/own_routes.cc', 'call/provider.cc', 'call/quotas.cc', 'call/shares.cc',
+  'call/key_copy.cc', 'call/leases.cc',
+  'call/own_routes.cc', 'call/provider.cc', 'call/quotas.cc', 'call/shares.cc',
   'call/snapshot_routes.cc', 'call/workers.cc', 'dashboard/files.cc', 'report/audit_log.cc',
   'report/collection_costs.cc', 'report/log.cc', 'report/statistics.cc', 'settings/placeholder.cc',
   'settings/settings.cc', 'snapshots/archive.cc', 'snapshots/bucket.cc', 'snapshots/bucket_shelf.cc',
@@ -50,16 +51,34 @@ call_lib = static_library('grape_call', dashboard_sources,
 # The C ABI brings the calls that other processes send to a shared database.
 server_needs = [declare_dependency(link_with: [call_lib, capi_lib]), call_needs,
   dependency('protobuf', include_type: 'system'), libraft.found() ? gateway_dep : []]
-server_lib = static_library('grape_server', descriptor_source, openapi_source,
-  'browsers.cc', 'point_lines.cc', 'rest_call.cc', 'server.cc', 'grpc/adapters.cc', 'grpc/calls.cc',
+server_lib = static_library('grape_serving', descriptor_source, openapi_source,
+  'browsers.cc', 'point_lines.cc', 'rest_call.cc', 'server.cc', 'url_backup.cc', 'url_call.cc',
+  'grpc/adapters.cc', 'grpc/calls.cc',
   'grpc/from_json.cc', 'grpc/methods.cc', 'grpc/points_reply.cc', 'grpc/reflection.cc', 'grpc/route_call.cc',
   'grpc/route_streams.cc', 'grpc/rules.cc', 'grpc/schema.cc', 'grpc/to_json.cc', 'grpc/wire.cc',
   libraft.found() ? ['cluster/node.cc', 'cluster/routes.cc', 'cluster/shard_routes.cc'] : ['cluster/without_raft.cc'],
   dependencies: server_needs, kwargs: unit)
 server_dep = declare_dependency(link_with: server_lib, dependencies: server_needs)
+# The functions of grape/server.h. The program has them inside, so that it is a single file.
+server_abi_lib = static_library('grape_server_abi', 'server_abi.cc', dependencies: server_dep, kwargs: unit)
+if get_option('server')
+  grape_server_lib = shared_library('grape_server',
+    link_whole: server_abi_lib,
+    link_args: ['-Wl,--version-script=' + meson.current_source_dir() / 'server.map', '-Wl,--gc-sections',
+      '-Wl,-z,nodelete', '-Wl,-z,relro', '-Wl,-z,now'],
+    link_depends: files('server.map'),
+    dependencies: server_dep,
+    install: true,
+    kwargs: library_version,
+  )
+  install_headers('../../capi/include/grape/server.h', subdir: 'grape')
+  import('pkgconfig').generate(name: 'grape_server', description: 'The server of Grape, inside a program',
+    version: meson.project_version(), libraries: ['-L${libdir}', '-lgrape_server'])
+endif
 grape_server = executable('grape-server', 'main.cc',
   cpp_args: version_args,
   link_args: ['-Wl,-z,relro', '-Wl,-z,now'],
+  link_with: server_abi_lib,
   dependencies: server_dep,
   install: true,
   kwargs: unit,

@@ -20,28 +20,7 @@ extern const std::string_view kOpenApi;  // from tools/generate/openapi.py
 
 namespace {
 
-constexpr int kClientLeft = 499;  // as in the logs of nginx
 constexpr size_t kStreamBatchBytes = 1u << 20;
-
-// Estimates the memory for parsing a text, by its values, containers and strings. The parser copies
-// the values of an array at its end, so the longest array counts twice.
-uint64_t tree_bytes(std::string_view json) {
-    constexpr uint64_t kValueBytes = 16, kContainerBytes = 48, kQuoteBytes = 32;
-    constexpr size_t kBlockBytes = 128;  // for a loop without branches, which is vectorised
-    uint64_t bytes = 0, values = 0, values_max = 0;
-    for (size_t first = 0; first < json.size(); first += kBlockBytes) {
-        uint8_t commas = 0, containers = 0, quotes = 0;
-        for (const char each : json.substr(first, kBlockBytes)) {
-            commas = static_cast<uint8_t>(commas + (each == ','));
-            containers = static_cast<uint8_t>(containers + ((each | 0x20) == '{'));  // or '['
-            quotes = static_cast<uint8_t>(quotes + (each == '"'));
-        }
-        bytes += commas * kValueBytes + containers * kContainerBytes + quotes * kQuoteBytes;
-        values_max = std::max(values_max, values + commas);
-        values = containers == 0 ? values + commas : commas;
-    }
-    return bytes + kValueBytes * values_max;
-}
 
 // Returns a server-sent event. Clients send its id back in Last-Event-ID when they reconnect.
 std::string event_of(reply::Reply reply) {
@@ -141,14 +120,6 @@ class RestCall final : public call::Call {
             call::run_own_route(services_, *match_, *body, executor());
         if (!reply) reply = rest::respond(*match_, *body, executor());
         if (!is_deferred() && has_room_for(reply->body.size())) send(*std::move(reply));
-    }
-
-    // Reserves the memory for parsing a text. Calls fail() if there is not enough.
-    bool reserve_for(std::string_view json) {
-        const uint64_t bytes = tree_bytes(json);
-        if (bytes <= services_.settings.tree_bytes_max()) return reserve(2 * (json.size() + bytes));
-        fail(rest::error_reply(400, "Payload has too many values; split the request"));
-        return false;
     }
 
     void upsert_lines() {

@@ -12,6 +12,7 @@
 #include "net/server/grpc/calls.h"
 #include "net/server/http/protocols.h"
 #include "net/server/rest_call.h"
+#include "net/server/url_call.h"
 
 namespace grape::net::server {
 
@@ -21,13 +22,19 @@ using transport::Listener;
 
 namespace {
 
-// Raises the limit of open files, and returns how many connections fit. Half of the limit is left
-// to the database, because a file that it cannot open may stop all writes.
+void raise_limit_of_files() {
+    rlimit files = {};
+    if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return;
+    files.rlim_cur = files.rlim_max;
+    ::setrlimit(RLIMIT_NOFILE, &files);
+}
+
+// Half of the limit of open files is left to the database, because a file that it cannot open may
+// stop all writes.
 uint64_t possible_connections() {
     rlimit files = {};
     ::getrlimit(RLIMIT_NOFILE, &files);
-    const rlimit raised = {files.rlim_max, files.rlim_max};
-    return (::setrlimit(RLIMIT_NOFILE, &raised) == 0 ? raised : files).rlim_cur / 2;
+    return files.rlim_cur / 2;
 }
 
 Status open_services(call::Services& services) {
@@ -37,7 +44,9 @@ Status open_services(call::Services& services) {
     services.site.buffers.received.set_bytes_max(settings.buffered_max_mb << 20);
     services.site.handler = [&services](const http::Head& head, const auto& exchange) {
         const bool is_grpc = services.settings.enable_grpc && grpc::is_grpc(head);
-        (is_grpc ? grpc::start_call : start_rest_call)(services, head, exchange);
+        (is_grpc             ? grpc::start_call
+         : is_url_call(head) ? start_url_call
+                             : start_rest_call)(services, head, exchange);
     };
     return settings.enable_audit ? services.audit_log.open() : Status();
 }
@@ -54,6 +63,7 @@ Server::~Server() {
 Status Server::start() {
     const settings::Settings& settings = services_.settings;
     GRAPE_TRY(call::add_provider(settings, services_.models));
+    if (services_.program.owns_process) raise_limit_of_files();
     services_.limits.connections_max = std::min(settings.connections_max, possible_connections());
     services_.limits.idle_timeout_ms = settings.idle_timeout_s * 1000;
     services_.limits.client_timeout_ms = settings.client_timeout_s * 1000;
@@ -64,7 +74,7 @@ Status Server::start() {
         const auto port = static_cast<uint16_t>(i == 0 ? settings.http_port : settings.grpc_port);
         GRAPE_ASSIGN(listeners[i], Listener::open(settings.host, port));
     }
-    GRAPE_ASSIGN(services_.cluster, cluster::open(settings, services_.log));
+    GRAPE_ASSIGN(services_.cluster, cluster::open(settings, services_.program, services_.log));
     GRAPE_TRY(open_database());
     GRAPE_TRY(open_services(services_));
     GRAPE_TRY(start_loops(listeners));
@@ -78,6 +88,7 @@ Status Server::open_database() {
     if (services_.cluster == nullptr) options.path = settings.storage_path;
     options.shared = services_.cluster == nullptr && settings.shares;
     if (services_.cluster == nullptr) options.key = settings.encryption_key;
+    options.has_remote_callers = true;
     options.memory_bytes_max = settings.memory_max_mb << 20;
     options.logger = [&log = services_.log](LogLevel level, std::string_view message) {
         log.write(level, "database", {{"message", message}});
@@ -149,7 +160,7 @@ Status Server::start_loops(const Listeners& listeners) {
     return {};
 }
 
-void Server::announce(const Listeners& listeners) const {
+void Server::announce(const Listeners& listeners) {
     const settings::Settings& settings = services_.settings;
     if (!listeners[0]->is_loopback() && !settings.has_key() &&
         !settings.verify_client_certificate) {
@@ -157,13 +168,12 @@ void Server::announce(const Listeners& listeners) const {
     } else if (!listeners[0]->is_loopback() && !settings.enable_tls) {
         services_.log.write(LogLevel::warning, "TLS is off: keys are sent without encryption");
     }
-    const std::string rest =
-        base::cat(settings.enable_tls ? "https://" : "http://", listeners[0]->address());
+    url_ = base::cat(settings.enable_tls ? "https://" : "http://", listeners[0]->address());
     const std::string grpc = listeners.size() > 1 ? listeners[1]->address() : "";
-    const std::string page = settings.enable_dashboard ? rest + "/dashboard" : "";
+    const std::string page = settings.enable_dashboard ? url_ + "/dashboard" : "";
     services_.log.write(
         LogLevel::info, "listening",
-        {{"rest", rest}, {"grpc", grpc}, {"dashboard", page}, {"database", settings.storage_path}});
+        {{"rest", url_}, {"grpc", grpc}, {"dashboard", page}, {"database", settings.storage_path}});
 }
 
 }  // namespace grape::net::server

@@ -1,5 +1,5 @@
-// Server: an open database with its listeners and loops. Not thread-safe: the main thread calls all
-// functions.
+// Server: an open database with its listeners and loops. Not thread-safe: one thread at a time
+// calls its functions.
 #pragma once
 
 #include <memory>
@@ -14,11 +14,14 @@ namespace grape::net::server {
 
 class Server {
   public:
-    explicit Server(const settings::Settings& settings) : services_(settings) {}
+    Server(const settings::Settings& settings, const settings::Program& program)
+        : services_(settings, program) {}
     ~Server();
 
     // Opens the database and starts to answer requests.
     base::Status start();
+    // Of REST, after start().
+    const std::string& url() const { return url_; }
     // Applies new keys and certificates. After an error, nothing has changed.
     base::Status reload(const settings::Settings& settings);
     // Reads the files of the certificates again. After an error, the old ones stay in use.
@@ -32,9 +35,10 @@ class Server {
     base::Status open_database();
     base::Status load_certificates(const settings::Settings& settings);
     base::Status start_loops(const Listeners& listeners);
-    void announce(const Listeners& listeners) const;
+    void announce(const Listeners& listeners);
 
     call::Services services_;
+    std::string url_;
     std::unique_ptr<capi::shared::Server> sharing_;  // runs the calls of local processes
     transport::Tls tls_;
     settings::Settings loaded_;  // by the last successful load_certificates()

@@ -34,8 +34,13 @@ test('cluster_example', python,
 test('conformance cluster', python,
   args: ['-B', files('../conformance/server_runner.py'), grape_server, 'cluster', conformance_cases],
   suite: ['server', 'slow', 'extra'], timeout: 120)
+test('conformance c through a URL of a cluster', from_path,
+  args: ['python3', through_url, grape_server, 'cluster', 'python3', conformance_commands['c']],
+  suite: ['server', 'slow', 'extra'], timeout: 400)
 # Python cannot load a library that contains a sanitizer.
 if get_option('python')
+  test('cluster_failover', from_path, args: ['pytest', files('failover_test.py')], kwargs: with_package,
+    suite: ['server', 'slow', 'extra'], timeout: 300)
   log_bytes = executable('log_bytes', 'log_bytes.cc',
     include_directories: root_inc, dependencies: host_dep, implicit_include_directories: false)
   test('recorded', python,

@@ -15,6 +15,8 @@ static const double kTolerance = 1e-5;
 static json_object* called;    /* the names of called functions as keys */
 static json_object* variables; /* the values of names such as "$version" in the running case */
 static const char* folder;     /* of the running case */
+static int needs_one_node;     /* the running case */
+static int is_refused;         /* the running case has ended at a step that a cluster cannot do */
 
 /* --- values --- */
 
@@ -193,6 +195,11 @@ const char* path_in_case(const char* name) {
     return path;
 }
 
+const char* url_instead(json_object* arguments) {
+    return arguments == NULL || json_object_object_length(arguments) == 0 ? getenv("GRAPE_TEST_URL")
+                                                                          : NULL;
+}
+
 json_object* make_request(const struct step* step) {
     json_object* request = json_object_new_object();
     json_object_object_add(request, step->call, json_object_get(step->arguments));
@@ -233,6 +240,18 @@ static void run_call(const struct binding* binding, json_object* text, struct ou
     json_object_put(step.arguments);
 }
 
+static int is_refused_by_cluster(json_object* text, const grape_error* error) {
+    static const char* const kCalls[] = {"begin_transaction", "optimize", "pause_background", NULL};
+    const char* site = getenv("GRAPE_TEST_SITE");
+    const char* const* call = kCalls;
+    if (site == NULL || strcmp(site, "cluster") != 0) return 0;
+    if (error->status == GRAPE_E_CROSS_SHARD) return needs_one_node;
+    while (*call != NULL && strcmp(*call, json_object_get_string(member(text, "call"))) != 0)
+        call++;
+    return (*call != NULL || strncmp(error->message, "transaction:", 12) == 0) &&
+           error->status == GRAPE_E_UNSUPPORTED && strstr(error->message, "in a cluster") != NULL;
+}
+
 /* Returns whether the call had the expected outcome. */
 static int run_step(const struct binding* binding, json_object* text) {
     struct outcome out;
@@ -242,7 +261,8 @@ static int run_step(const struct binding* binding, json_object* text) {
         run_call(binding, text, &out);
     }
     const int passed = is_expected(text, &out);
-    if (!passed) {
+    is_refused = !passed && is_refused_by_cluster(text, &out.error);
+    if (!passed && !is_refused) {
         printf("  %s\n  returned %s %s\n  %s\n", json_text(text),
                grape_status_name(out.error.status), out.error.message, json_text(out.result));
     }
@@ -268,12 +288,16 @@ static int run_one(const struct binding* binding, json_object* setup, json_objec
                    int asynchronous) {
     variables = json_object_new_object();
     folder = make_folder();
+    needs_one_node = member(text, "one_node") != NULL;
+    is_refused = 0;
     binding->begin_case(asynchronous);
     const int passed = run_steps(binding, setup) && run_steps(binding, member(text, "steps"));
     binding->end_case();
     remove_folder(folder);
     json_object_put(variables);
-    if (!passed) {
+    if (is_refused) {
+        printf("refused by the cluster: %s\n", json_object_get_string(member(text, "name")));
+    } else if (!passed) {
         printf("FAILED %s (%s)\n", json_object_get_string(member(text, "name")),
                asynchronous ? "asynchronous" : "synchronous");
     }
@@ -315,7 +339,7 @@ int run_files(const struct binding* binding, int count, char** paths) {
             const int ok = run_one(binding, member(file, "setup"), text, 0) &&
                            run_one(binding, member(file, "setup"), text, 1);
             passed += ok;
-            failed += !ok;
+            failed += !ok && !is_refused;
         }
         json_object_put(file);
     }

@@ -44,6 +44,10 @@ void note_call(const char* name);
  * the next call. */
 const char* path_in_case(const char* name);
 
+/* Returns the URL that an `open` with these arguments opens instead of a database in memory, or
+ * NULL. */
+const char* url_instead(json_object* arguments);
+
 /* Returns a member of an object, or NULL if it is missing or null. */
 json_object* member(json_object* object, const char* name);
 /* Returns whether a value is an object, and all its members are in `names`, which ends with NULL.

@@ -10,12 +10,15 @@ conformance_runners = {
   'c': {'sources': ['runner.c'], 'header': '../../capi/include/grape/grape.h'},
   'cpp': {'sources': ['runner.cc', 'cpp_support.cc'], 'header': '../../bindings/cpp/grape.hpp'},
 }
+# For tests/server and tests/cluster.
+conformance_commands = {}
 foreach language, parts : conformance_runners
   runner = executable('conformance_' + language, parts['sources'],
     include_directories: root_inc, dependencies: conformance_deps, link_with: conformance_lib,
     implicit_include_directories: false)
+  conformance_commands += {language: [files('run.py', parts['header']), runner, conformance_cases]}
   test('conformance ' + language, python,
-    args: ['-B', files('run.py', parts['header']), runner, conformance_cases],
+    args: ['-B', conformance_commands[language]],
     suite: 'integration', timeout: 60)
 endforeach
 # Other languages cannot load a library that contains a sanitizer. Builds with sanitizers have python=false.
@@ -26,7 +29,7 @@ if get_option('python')
   # Each script runs all tests of its language.
   foreach language : ['go', 'java', 'node', 'rust']
     test('conformance ' + language, files('../../bindings' / language / 'test.sh'),
-      args: meson.project_build_root() / 'capi', depends: grape_lib,
-      suite: ['integration', 'slow', 'extra'], timeout: 300)
+      args: meson.project_build_root() / 'capi', depends: [grape_lib, get_option('server') ? [grape_server, grape_server_lib] : []],
+      suite: ['integration', 'slow', 'extra'], timeout: 400)
   endforeach
 endif

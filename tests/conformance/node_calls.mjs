@@ -85,7 +85,8 @@ export class Calls {
   // Databases.
 
   async open({ path, memory_bytes_max: memoryBytesMax, read_only: readOnly, shared = false, ...options } = {}) {
-    const place = path === undefined ? ':memory:' : join(this.#folder, path);
+    const url = memoryBytesMax === undefined && readOnly === undefined ? process.env.GRAPE_TEST_URL : undefined;
+    const place = path === undefined ? url ?? ':memory:' : join(this.#folder, path);
     this.#databases.push(await this.#api.open(place, { ...options, shared, memoryBytesMax, readOnly }));
   }
 

@@ -118,7 +118,8 @@ class Calls:
     # Databases.
 
     def open(self, path=None, shared=False, **options):
-        path = ":memory:" if path is None else os.path.join(self._folder, path)
+        place = ":memory:" if options else os.environ.get("GRAPE_TEST_URL", ":memory:")
+        path = place if path is None else os.path.join(self._folder, path)
         self._databases.append(self._class(path, shared=shared, **options))
 
     def close(self):

@@ -32,6 +32,7 @@ UNCALLED = {
     "grape_release_memory": "changes no reply; tests/python/guest_test.py tests it",
     "grape_set_stop": "depends on time; tests/python/stop_test.py tests it",
     "grape_request_stop": "depends on time; tests/python/stop_test.py tests it",
+    "grape_http_receive": "is for transports; tests/server/url_test.py tests it",
     "grape_is_stopped": "is for embedders",
     "grape_interrupt": "depends on time; tests/python/stop_test.py tests it",
     "grape_change_key": "needs key files; tests/attack/encryption.py tests it",

@@ -23,7 +23,8 @@ static void open_database(json_object* arguments, struct outcome* out) {
     grape_open_options options;
     grape_db* opened = NULL;
     CALL(grape_open_options_init)(&options, sizeof(options));
-    if (path == NULL) options.flags |= GRAPE_OPEN_IN_MEMORY;
+    const char* url = url_instead(arguments);
+    if (path == NULL && url == NULL) options.flags |= GRAPE_OPEN_IN_MEMORY;
     if (json_object_is_type(member(arguments, "create"), json_type_boolean) &&
         !json_object_get_boolean(member(arguments, "create"))) {
         options.flags |= GRAPE_OPEN_MUST_EXIST;
@@ -32,7 +33,7 @@ static void open_database(json_object* arguments, struct outcome* out) {
     if (json_object_get_boolean(member(arguments, "read_only")))
         options.flags |= GRAPE_OPEN_READ_ONLY;
     options.memory_bytes_max = json_object_get_uint64(member(arguments, "memory_bytes_max"));
-    const char* full_path = path == NULL ? NULL : path_in_case(json_object_get_string(path));
+    const char* full_path = path == NULL ? url : path_in_case(json_object_get_string(path));
     if (CALL(grape_open)(full_path, &options, &opened, &out->error) < 0) return;
     if (database_count == kDatabasesMax) exit(2);
     databases[database_count++] = db = opened;

@@ -293,12 +293,15 @@ void open_database(json_object* arguments, outcome& out) {
     json_object* path = member(arguments, "path");
     json_object* create = member(arguments, "create");
     OpenOptions options;
-    options.in_memory = path == nullptr;
+    const char* const url = url_instead(arguments);
+    options.in_memory = path == nullptr && url == nullptr;
     options.create_if_missing = create == nullptr || json_object_get_boolean(create) != 0;
     options.shared = json_object_get_boolean(member(arguments, "shared")) != 0;
     options.read_only = json_object_get_boolean(member(arguments, "read_only")) != 0;
     options.memory_bytes_max = json_object_get_uint64(member(arguments, "memory_bytes_max"));
-    const std::string full_path = path == nullptr ? "" : path_in_case(json_object_get_string(path));
+    const std::string full_path = url != nullptr    ? url
+                                  : path == nullptr ? ""
+                                                    : path_in_case(json_object_get_string(path));
     auto opened = CALL_STATIC(Database::open, full_path, options);
     if (succeeded(opened, out)) databases.push_back(std::move(opened).value());
 }

@@ -18,7 +18,9 @@ server_tests = {
   'secrets': files('secrets_test.py'),
   'storage': files('storage_test.py'),
   'transfer': files('transfer_test.py'),
+  'url_rights': files('url_rights_test.py'),
 }
+through_url = files('../conformance/through_url.py')
 with_server = {
   'env': {'GRAPE_SERVER': grape_server.full_path(), 'GRAPE_PROGRAM': grape_program.full_path()},
   'depends': [grape_server, grape_program],
@@ -32,11 +34,28 @@ foreach name, script : server_tests
 endforeach
 if get_option('python')
   test('server_package', from_path, args: ['pytest', files('package_test.py')],
-    env: {'GRAPE_SERVER': grape_server.full_path(), 'GRAPE_PACKAGE': package_parent / 'grapedb',
-          'GRAPE_SYSTEM_CURL': system_curl_lib.full_path()},
-    depends: [grape_server, package_program, package_files, package_server, system_curl_lib],
+    env: {'GRAPE_SERVER': grape_server.full_path(), 'GRAPE_PACKAGE': package_parent / 'grapedb'},
+    depends: [grape_server, package_program, package_files, package_server],
     suite: 'server', timeout: 120)
+  with_package = {
+    'env': with_server['env'] + {'PYTHONPATH': package_parent, 'GRAPE_LIB': grape_lib.full_path(),
+      'GRAPE_SERVER_LIB': grape_server_lib.full_path()},
+    'depends': with_server['depends'] + [grape_lib, grape_server_lib, package_lib, package_module, package_files],
+  }
+  test('server_inside', from_path, args: ['pytest', files('inside_test.py')], kwargs: with_package,
+    suite: ['server', 'extra'], timeout: 120)
+  test('server_url', from_path, args: ['pytest', files('url_test.py')], kwargs: with_package,
+    suite: ['server', 'extra'], timeout: 200)
+  test('conformance python through a URL', from_path,
+    args: ['python3', through_url, grape_server, 'server', 'python3', files('../conformance/runner.py'), package_parent,
+      conformance_cases],
+    depends: with_package['depends'], suite: ['server', 'slow', 'extra'], timeout: 200)
 endif
+foreach language, command : conformance_commands
+  test('conformance @0@ through a URL'.format(language), from_path,
+    args: ['python3', through_url, grape_server, 'server', 'python3', command],
+    suite: ['server', 'slow', 'extra'], timeout: 200)
+endforeach
 foreach api, suites : {'rest': ['server'], 'grpc': ['server', 'extra']}
   test('conformance ' + api, from_path,
     args: ['python3', files('../conformance/server_runner.py'), grape_server, api, conformance_cases],

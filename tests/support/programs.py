@@ -13,7 +13,7 @@ DEFAULTS = {
     "GRAPE_PACKAGE": "bindings/python/grapedb",
     "GRAPE_PROGRAM": "tools/grape/grape",
     "GRAPE_SERVER": "net/server/grape-server",
-    "GRAPE_SYSTEM_CURL": "packaging/server/libgrape_system_curl.a",
+    "GRAPE_SERVER_LIB": "net/server/libgrape_server.so",
     "GRAPE_UPSERT_MEMORY": "tests/python/upsert_memory",
 }
 # Cases change the working directory.

@@ -32,8 +32,9 @@ inline Option choice_option(const char* name, const char* shown, const char* hel
     return {.name = name, .help = help, .value = Value::choice, .shown = shown, .choices = choices};
 }
 
-const Argument kDatabase = {
-    .name = "DATABASE", .help = "directory of the database", .value = Value::directory};
+const Argument kDatabase = {.name = "DATABASE",
+                            .help = "directory of the database, or URL of a server",
+                            .value = Value::directory};
 const Argument kCollection = {.name = "COLLECTION", .help = "name or alias of a collection"};
 const Argument kFieldPath = {.name = "FIELD",
                              .help = "path of a payload field, for example a.b or a[].b"};

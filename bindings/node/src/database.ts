@@ -101,7 +101,7 @@ function durabilityLevel(durability: Durability): [number, number] {
 
 /**
  * Opens the database in a directory, which is created if necessary. The path `':memory:'` creates a
- * database without files.
+ * database without files, and a URL connects to a server or a cluster (docs/url.md).
  *
  *     const db = await open('words.grape');
  */
@@ -123,7 +123,8 @@ export async function open(path: string, options: OpenOptions = {}): Promise<Dat
     buildThreadsMax: integerOption('buildThreadsMax', options.buildThreadsMax),
     memoryBytesMax: integerOption('memoryBytesMax', options.memoryBytesMax, Number.MAX_SAFE_INTEGER),
   });
-  return new Database(connection, path);
+  // The parameters of a URL can contain a key.
+  return new Database(connection, path.replace(/^(https?:\/\/[^?]*).*/is, '$1'));
 }
 
 /**

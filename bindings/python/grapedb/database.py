@@ -35,6 +35,7 @@ class Database:
 
     Args:
         path: A directory, which is created if necessary. ":memory:" creates a database without files.
+            A URL, such as "http://localhost:6333", connects to a server or a cluster; see docs/url.md.
         create: False: raise NotFoundError if there is no database.
         durability: When writes are on disk. "full": before the call returns; {"group": 20}: at most
             20 ms later; "none": when the operating system writes them.
@@ -60,10 +61,12 @@ class Database:
                  threads_max: int = 0, waiting_max: int = 0, key: str | None = None,
                  warm_up: bool = False, read_only: bool = False, low_priority: bool = False,
                  build_threads_max: int = 0) -> None:
-        #: The directory, or ":memory:".
+        #: The directory, ":memory:", or the URL without its parameters, which can contain a key.
         self.path = os.fspath(path)
+        if isinstance(path, str) and path.lower().startswith(("http://", "https://")):
+            self.path = path.partition("?")[0]
         self._connection = Connection(open_native(
-            self.path, create=create, durability=durability, background=background,
+            os.fspath(path), create=create, durability=durability, background=background,
             automatic_indexes=automatic_indexes, shared=shared, memory_bytes_max=memory_bytes_max,
             threads_max=threads_max, waiting_max=waiting_max, key=key, warm_up=warm_up,
             read_only=read_only, low_priority=low_priority, build_threads_max=build_threads_max))

@@ -17,7 +17,7 @@ Status check_collection(const Rights& rights, std::string_view collection, Level
                                  " to collection ", collection, " is required");
 }
 
-// `search` is a QueryPoints or a Prefetch.
+// `search` is a QueryPoints, an ExplainQuery or a Prefetch.
 Status check_lookups(const Rights& rights, const auto& search) {
     if (search.lookup_from) {
         GRAPE_TRY(check_collection(rights, search.lookup_from->collection, Level::read));
@@ -81,6 +81,8 @@ Status check_request(const Rights& rights, const Permission& permission,
     if (const auto* search = std::get_if<request::QueryPoints>(&body)) {
         return check_search(rights, *search);
     }
+    if (const auto* explain = std::get_if<request::ExplainQuery>(&body))
+        return check_lookups(rights, *explain);
     if (const auto* groups = std::get_if<request::QueryGroups>(&body)) {
         GRAPE_TRY(check_search(rights, groups->search));
         if (!groups->with_lookup) return {};

@@ -50,6 +50,37 @@ std::string_view trace_id_of(const http::Head& head) {
     return value.size() >= 55 && value[2] == '-' && value[35] == '-' ? value.substr(3, 32) : "";
 }
 
+// Estimates the memory for parsing a text, by its values, containers and strings. The parser copies
+// the values of an array at its end, so the longest array counts twice.
+uint64_t tree_bytes(std::string_view json) {
+    constexpr uint64_t kValueBytes = 16, kContainerBytes = 48, kQuoteBytes = 32;
+    constexpr size_t kBlockBytes = 128;  // for a loop without branches, which is vectorised
+    uint64_t bytes = 0, values = 0, values_max = 0;
+    for (size_t first = 0; first < json.size(); first += kBlockBytes) {
+        uint8_t commas = 0, containers = 0, quotes = 0;
+        for (const char each : json.substr(first, kBlockBytes)) {
+            commas = static_cast<uint8_t>(commas + (each == ','));
+            containers = static_cast<uint8_t>(containers + ((each | 0x20) == '{'));  // or '['
+            quotes = static_cast<uint8_t>(quotes + (each == '"'));
+        }
+        bytes += commas * kValueBytes + containers * kContainerBytes + quotes * kQuoteBytes;
+        values_max = std::max(values_max, values + commas);
+        values = containers == 0 ? values + commas : commas;
+    }
+    return bytes + kValueBytes * values_max;
+}
+
+class ClientLeft final : public index::Interrupt {
+  public:
+    explicit ClientLeft(const http::Exchange& exchange) : exchange_(exchange) {}
+    Status check() override {
+        return exchange_.cancelled() ? Status::make_cancelled("the client has left") : Status();
+    }
+
+  private:
+    const http::Exchange& exchange_;
+};
+
 }  // namespace
 
 Call::Call(Services& services, const http::Head& head, std::shared_ptr<http::Exchange> exchange,
@@ -117,8 +148,19 @@ Status Call::take_slot(base::MemoryBudget& slots, std::string_view what, base::M
     return slot.grow(1, what).ok() ? Status() : too_many(what, slots.bytes_max());
 }
 
-bool Call::authorize(const access::Permission& permission, std::string_view collection) {
+void Call::describe(std::string_view collection) {
     collection_ = collection.substr(0, kLoggedTextBytesMax);
+}
+
+void Call::describe(std::string_view collection, report::Endpoint endpoint,
+                    const access::Permission& permission) {
+    describe(collection);
+    endpoint_ = endpoint;
+    permission_ = permission;
+}
+
+bool Call::authorize(const access::Permission& permission, std::string_view collection) {
+    describe(collection);
     const Status status = access::check_route(rights_, permission, collection);
     if (!status.ok()) fail(rest::operation_error(status));
     return status.ok();
@@ -260,6 +302,29 @@ bool Call::reserve(uint64_t bytes) {
     return status.ok();
 }
 
+bool Call::check_tree_bytes(uint64_t bytes) {
+    if (bytes <= services_.settings.tree_bytes_max()) return true;
+    fail(rest::error_reply(400, "Payload has too many values; split the request"));
+    return false;
+}
+
+bool Call::check_values(std::string_view json) {
+    const uint64_t bytes = tree_bytes(json);
+    is_large_ = 2 * (json.size() + bytes) > kLargeRequestBytes;
+    return check_tree_bytes(bytes);
+}
+
+bool Call::reserve_for(std::string_view json, uint64_t more_bytes) {
+    const uint64_t bytes = tree_bytes(json);
+    return check_tree_bytes(bytes) && reserve(2 * (json.size() + bytes) + more_bytes);
+}
+
+Result<request::Bm25Texts> Call::bm25_texts(const std::string& collection,
+                                            const std::string& vector) {
+    if (services_.cluster != nullptr) return services_.cluster->bm25_texts(collection, vector);
+    return services_.database->bm25_texts(collection, vector);
+}
+
 rest::Execute Call::executor() {
     const auto keys = [this](const std::string& name) -> request::ShardKeysPtr {
         if (rights_.on(name) == access::Level::none) return nullptr;  // the request is refused
@@ -287,10 +352,8 @@ Result<reply::Reply> Call::execute(request::Request&& request) {
         const embed::CheckStop check_stop = [&] { return check_embedding(request); };
         GRAPE_ASSIGN(const std::vector<embed::Vector> vectors,
                      documents.embed(services_.models, check_stop));
-        const auto texts = [this](const std::string& name,
-                                  const std::string& vector) -> Result<request::Bm25Texts> {
-            if (services_.cluster != nullptr) return services_.cluster->bm25_texts(name, vector);
-            return services_.database->bm25_texts(name, vector);
+        const auto texts = [this](const std::string& name, const std::string& vector) {
+            return bm25_texts(name, vector);
         };
         const auto warn = [this](const std::string& text) { services_.database->warn_once(text); };
         GRAPE_TRY(documents.replace(vectors, {texts, warn}, check_stop));
@@ -322,8 +385,10 @@ Result<reply::Reply> Call::execute(request::Request&& request) {
 Result<reply::Reply> Call::execute_as_is(const request::Request& request, ClusterHeaders& headers) {
     if (services_.cluster != nullptr) return services_.cluster->execute(request, headers);
     if (place_ == Place::worker) {
+        ClientLeft left(*exchange_);
         return services_.database->execute(
-            request, outlives_client(request) ? nullptr : &exchange_->cancelled());
+            request, outlives_client(request) ? nullptr : &exchange_->cancelled(),
+            stops_maintenance_ && engine::is_long_maintenance(request) ? &left : nullptr);
     }
     Result<reply::Reply> reply = services_.database->try_short_read(request, ShortReads::budget_us);
     if (reply.status().code() == Code::cancelled) return defer();

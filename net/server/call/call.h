@@ -1,4 +1,4 @@
-// Call: one request from its head to its response, in the steps that REST and gRPC have in common:
+// Call: one request from its head to its response, in the steps that all APIs have in common:
 // authentication, permissions, execution on a worker or the loop, and the record in logs and
 // statistics.
 //
@@ -26,6 +26,8 @@ class Call : public std::enable_shared_from_this<Call> {
     Call& operator=(const Call&) = delete;
 
   protected:
+    static constexpr int kClientLeft = 499;  // as in the logs of nginx
+
     // Until finish() is called, the status is `left_status`: the client has left.
     Call(Services& services, const http::Head& head, std::shared_ptr<http::Exchange> exchange,
          report::Endpoint endpoint, int left_status);
@@ -40,6 +42,13 @@ class Call : public std::enable_shared_from_this<Call> {
     std::string take_body();
     // The read was too long for the loop. A worker will call run() again.
     bool is_deferred() const { return place_ == Place::deferred; }
+    bool is_on_loop() const { return place_ == Place::loop; }
+    base::Status defer();  // leaves the read to a worker
+    const access::Rights& rights() const { return rights_; }
+    // For a call whose head does not say what it is about. These check nothing.
+    void describe(std::string_view collection);
+    void describe(std::string_view collection, report::Endpoint endpoint,
+                  const access::Permission& permission);
 
     // These two call fail() and return false if the client may not go on.
     bool authenticate(const http::Head& head);
@@ -67,8 +76,15 @@ class Call : public std::enable_shared_from_this<Call> {
     std::optional<size_t> read_more(std::string& input);
     // For run(). Reserves the memory of the parsed body. Calls fail() if there is not enough.
     bool reserve(uint64_t bytes);
-    // For run(). Returns the function that runs requests with the rights of the client.
+    // For run(). The first calls fail() if a text has too many values to be parsed. The second also
+    // reserves their memory.
+    bool check_values(std::string_view json);
+    bool reserve_for(std::string_view json, uint64_t more_bytes = 0);
+    // For run(). These run requests with the rights of the client.
     rest::Execute executor();
+    base::Result<reply::Reply> execute(request::Request&& request);
+    base::Result<request::Bm25Texts> bm25_texts(const std::string& collection,
+                                                const std::string& vector);
     // For run(). Responds with a stream of changes that continues after run(), or calls fail().
     // Defined in change_stream.cc.
     void stream_changes(request::GetChanges request, ChangeFormat format);
@@ -87,6 +103,7 @@ class Call : public std::enable_shared_from_this<Call> {
     std::string error_;
     // When the client stops waiting, on the monotonic clock. No request is started after that.
     std::optional<uint64_t> deadline_us_;
+    bool stops_maintenance_ = false;  // when the client leaves
 
   private:
     class ChangeStream;
@@ -102,17 +119,16 @@ class Call : public std::enable_shared_from_this<Call> {
     base::Status check_embedding(const request::Request& request) const;
     // Returns false if a worker must run the call.
     bool try_on_loop();
-    base::Status defer();  // leaves the read to a worker
     void work();
     // Checks that the key or token still has `rights_`, and that its condition holds. May block.
     base::Status check_access();
     base::Status check_condition();
-    base::Result<reply::Reply> execute(request::Request&& request);
+    bool check_tree_bytes(uint64_t bytes);
     base::Result<reply::Reply> execute_as_is(const request::Request& request,
                                              ClusterHeaders& headers);
     rest::HttpReply body_error(const base::Status& status) const;
 
-    const report::Endpoint endpoint_;
+    report::Endpoint endpoint_;
     const int left_status_;
     const uint64_t started_us_;
     const std::string peer_, trace_id_;

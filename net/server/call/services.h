@@ -4,12 +4,14 @@
 
 #include <memory>
 
+#include "capi/remote/protocol.h"
 #include "core/base/clock.h"
 #include "core/embed/models.h"
 #include "core/engine/database.h"
 #include "net/server/access/keys.h"
 #include "net/server/call/cluster.h"
 #include "net/server/call/feeds.h"
+#include "net/server/call/leases.h"
 #include "net/server/call/quotas.h"
 #include "net/server/call/shares.h"
 #include "net/server/call/short_reads.h"
@@ -25,11 +27,13 @@
 namespace grape::net::server::call {
 
 struct Services {
-    explicit Services(const settings::Settings& given) : settings(given) {}
+    Services(const settings::Settings& given, settings::Program host)
+        : settings(given), program(std::move(host)) {}
 
     const settings::Settings settings;
+    const settings::Program program;
     const uint64_t started_wall_ms = base::Clock::system().wall_ms();
-    const report::Log log{settings};
+    const report::Log log{settings, program};
     report::AuditLog audit_log{settings, log};
     report::Statistics statistics;
     report::CollectionCosts costs;
@@ -52,6 +56,7 @@ struct Services {
     std::atomic<bool> is_stopping = false;
     ShortReads short_reads;
     Feeds feeds;
+    Leases leases{feeds, capi::remote::kLeaseMs};
     Workers workers{static_cast<uint32_t>(settings.workers_max)};
 };
 

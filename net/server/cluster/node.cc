@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <csignal>
 #include <exception>
 #include <new>
 
@@ -27,19 +26,13 @@ namespace {
 
 constexpr size_t kTokenBytesMin = 16;
 
-// The signals are blocked, so they are pending until the server has started.
-bool has_stop_signal() {
-    sigset_t pending;
-    return ::sigpending(&pending) == 0 &&
-           (sigismember(&pending, SIGINT) == 1 || sigismember(&pending, SIGTERM) == 1);
-}
-
 std::string with_port(std::string_view address, uint64_t port) {
     const bool has_port = address.find(':') != address.npos && !address.ends_with(']');
     return has_port || address.empty() ? std::string(address) : base::cat(address, ':', port);
 }
 
-net::cluster::host::Options options_of(const settings::Settings& settings, const report::Log& log) {
+net::cluster::host::Options options_of(const settings::Settings& settings,
+                                       const settings::Program& program, const report::Log& log) {
     net::cluster::host::Options out;
     out.directory = settings.storage_path;
     out.token = settings.cluster_token;
@@ -62,10 +55,10 @@ net::cluster::host::Options options_of(const settings::Settings& settings, const
     out.logger = [&log](base::LogLevel level, std::string_view message) {
         log.write(level, "cluster", {{"message", message}});
     };
-    out.is_stopping = has_stop_signal;
-    out.fail = [&log](const Status& status) {
+    out.is_stopping = program.is_stopping;
+    out.fail = [&program, &log](const Status& status) {
         log.write(base::LogLevel::error, "the node cannot go on", {{"error", status.message()}});
-        ::_exit(1);
+        program.on_failure(status);
     };
     return out;
 }
@@ -140,8 +133,9 @@ bool has_switching_key(const Catalogue& catalogue, const std::string& collection
 
 class ClusterNode final : public call::Cluster {
   public:
-    ClusterNode(const settings::Settings& settings, const report::Log& log)
-        : host_(options_of(settings, log)),
+    ClusterNode(const settings::Settings& settings, const settings::Program& program,
+                const report::Log& log)
+        : host_(options_of(settings, program, log)),
           defaults_{static_cast<uint32_t>(settings.default_shards),
                     static_cast<uint32_t>(settings.default_replicas)} {}
 
@@ -149,6 +143,7 @@ class ClusterNode final : public call::Cluster {
 
     Result<reply::Reply> execute(const request::Request& request,
                                  call::ClusterHeaders& headers) override {
+        if (host_.has_failed()) return host_.check_running();
         GRAPE_ASSIGN(Consistency consistency, consistency_of(headers));
         Result<reply::Reply> reply =
             net::cluster::gateway::execute(host_, defaults_, request, consistency);
@@ -247,6 +242,7 @@ class ClusterNode final : public call::Cluster {
     }
 
     Status check_ready() const override {
+        GRAPE_TRY(host_.check_running());
         const std::shared_ptr<const net::cluster::View> view = host_.view();
         if (!view->catalogue->nodes.contains(view->self))
             return Status::make_busy("this node was removed from its cluster");
@@ -294,6 +290,7 @@ class ClusterNode final : public call::Cluster {
 }  // namespace
 
 Result<std::unique_ptr<call::Cluster>> open(const settings::Settings& settings,
+                                            const settings::Program& program,
                                             const report::Log& log) {
     if (settings.bootstrap.empty() && settings.join.empty() &&
         !Host::is_node_directory(settings.storage_path)) {
@@ -308,8 +305,8 @@ Result<std::unique_ptr<call::Cluster>> open(const settings::Settings& settings,
             "cluster.token: a node needs the secret of its cluster, with at least ", kTokenBytesMin,
             " characters; set GRAPE__CLUSTER__TOKEN");
     }
-    watch_allocations();
-    auto node = std::make_unique<ClusterNode>(settings, log);
+    if (program.owns_process) watch_allocations();
+    auto node = std::make_unique<ClusterNode>(settings, program, log);
     GRAPE_TRY(node->host().start());
     log.write(base::LogLevel::info, "node started",
               {{"node", static_cast<int64_t>(node->host().view()->self)},

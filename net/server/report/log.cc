@@ -1,6 +1,5 @@
 #include "net/server/report/log.h"
 
-#include <cstdio>
 #include <ctime>
 
 #include "core/base/clock.h"
@@ -47,8 +46,10 @@ std::string text_of(const Fields& fields) {
 
 }  // namespace
 
-Log::Log(const settings::Settings& settings)
-    : level_(level_of(settings.log_level)), is_json_(settings.log_format == "json") {}
+Log::Log(const settings::Settings& settings, const settings::Program& program)
+    : program_(program),
+      level_(level_of(settings.log_level)),
+      is_json_(settings.log_format == "json") {}
 
 void Log::write(LogLevel level, std::string_view event, const Fields& fields) const {
     if (!shows(level)) return;
@@ -58,12 +59,11 @@ void Log::write(LogLevel level, std::string_view event, const Fields& fields) co
         Fields all = {{"timestamp", now}, {"level", level_name(level)}, {"event", event}};
         all.insert(all.end(), fields.begin(), fields.end());
         line = json_line(all);
+        line.pop_back();
     } else {
-        line =
-            base::printable(base::cat(now, ' ', level_name(level), ' ', event, text_of(fields))) +
-            '\n';
+        line = base::printable(base::cat(now, ' ', level_name(level), ' ', event, text_of(fields)));
     }
-    std::fwrite(line.data(), 1, line.size(), stderr);  // one call, so that lines do not mix
+    program_.log(level, line);
 }
 
 std::string time_text(uint64_t wall_ms) {

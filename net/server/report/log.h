@@ -1,4 +1,4 @@
-// Log: writes one line for each event to the standard error, as text or JSON. Values are escaped,
+// Log: passes one line for each event to the program, as text or JSON. Values are escaped,
 // so that a client cannot forge lines. Thread-safe.
 #pragma once
 
@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/base/log.h"
+#include "net/server/settings/program.h"
 #include "net/server/settings/settings.h"
 
 namespace grape::net::server::report {
@@ -20,12 +21,14 @@ using Fields =
 
 class Log {
   public:
-    explicit Log(const settings::Settings& settings);
+    // `program` must outlive this object.
+    Log(const settings::Settings& settings, const settings::Program& program);
     bool shows(base::LogLevel level) const { return level <= level_; }
     // `event` is a constant text.
     void write(base::LogLevel level, std::string_view event, const Fields& fields = {}) const;
 
   private:
+    const settings::Program& program_;
     const base::LogLevel level_;
     const bool is_json_;
 };

@@ -24,7 +24,11 @@ struct Endpoint {
     std::string_view path;    // "/collections/{collection_name}" or "/qdrant.Points/Query"
 
     bool is_for_points() const {
+        const bool is_through_url = path.starts_with("/grape/");
         return path.starts_with("/qdrant.Points/") ||
+               (is_through_url && (path.find("_points") != std::string_view::npos ||
+                                   path.ends_with("_payload") || path.ends_with("_vectors") ||
+                                   path.ends_with("_update") || path.ends_with("_pairs"))) ||
                path.find("/facet") != std::string_view::npos ||
                path.find("/points") != std::string_view::npos;
     }

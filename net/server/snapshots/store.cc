@@ -21,7 +21,8 @@ namespace {
 
 constexpr std::string_view kCollectionPrefix = "collection-";
 constexpr std::string_view kRestoreScratch = "/incomplete-restore",
-                           kCreateScratch = "/incomplete-snapshot";
+                           kCreateScratch = "/incomplete-snapshot",
+                           kLentScratch = "/incomplete-backups";
 
 // Returns a name such as "words-2026-12-25-22-43-33-120.snapshot".
 std::string new_name(const Subject& subject) {
@@ -125,7 +126,7 @@ Status restore_from(engine::OpenOptions options, engine::Database& database,
 }  // namespace
 
 void Store::delete_leftovers() const {
-    for (const std::string_view scratch : {kRestoreScratch, kCreateScratch})
+    for (const std::string_view scratch : {kRestoreScratch, kCreateScratch, kLentScratch})
         base::remove_tree(cat(directory_, scratch));
 }
 
@@ -203,14 +204,34 @@ std::shared_ptr<void> Store::count_running(const std::string& collection, uint64
 
 Result<Description> Store::create(const WithDatabase& with_database, const Subject& subject) {
     const std::shared_ptr<void> running = count_running(collection_of(subject), &Counts::creating);
-    GRAPE_ASSIGN(Description made, create_in_turn(with_database, subject));
+    Description made;
+    GRAPE_TRY(
+        copy_in_turn(with_database, subject, [&](const std::string& copy, uint64_t) -> Status {
+            GRAPE_ASSIGN(made, shelve(copy, subject));
+            return {};
+        }));
     const base::MutexLock lock(counts_mutex_);
     ++counts_[collection_of(subject)].created;
     return made;
 }
 
-Result<Description> Store::create_in_turn(const WithDatabase& with_database,
-                                          const Subject& subject) {
+Status Store::lend_copy(const WithDatabase& with_database, const Subject& subject,
+                        const UseCopy& use) {
+    const base::Path lent = cat(directory_, kLentScratch, '/', ++lent_copies_);
+    const std::unique_ptr<const base::Path, void (*)(const base::Path*)> owner(
+        &lent, [](const base::Path* path) { base::remove_tree(*path); });
+    uint64_t points = 0;
+    GRAPE_TRY(copy_in_turn(with_database, subject,
+                           [&](const std::string& copy, uint64_t count) -> Status {
+                               points = count;
+                               GRAPE_TRY(base::make_directory(lent.parent(), nullptr));
+                               return base::rename_directory(copy, lent);
+                           }));
+    return use(lent.text(), points);
+}
+
+Status Store::copy_in_turn(const WithDatabase& with_database, const Subject& subject,
+                           const UseCopy& use) {
     constexpr uint32_t kWaitingMax = 4;  // each occupies a thread for writes
     const Counted turn(creating_);
     if (turn.earlier() > kWaitingMax)
@@ -218,22 +239,19 @@ Result<Description> Store::create_in_turn(const WithDatabase& with_database,
     const base::MutexLock lock(create_mutex_);
     const std::string scratch = cat(directory_, kCreateScratch);
     base::remove_tree(scratch);  // an exception may have left it
-    Description description;
-    const Status created = with_database([&](const engine::Database& database) -> Status {
-        GRAPE_ASSIGN(description, create_in(scratch, database, subject));
-        return {};
+    Status used = with_database([&](const engine::Database& database) -> Status {
+        GRAPE_TRY(base::make_directory(directory_, nullptr));
+        GRAPE_TRY(base::make_new_directory(scratch, nullptr));
+        const std::string copy = cat(scratch, "/database");
+        GRAPE_ASSIGN(const uint64_t points, back_up(database, subject, copy));
+        return use(copy, points);
     });
     base::remove_tree(scratch);
-    GRAPE_TRY(created);
-    return description;
+    return used;
 }
 
-Result<Description> Store::create_in(const std::string& scratch, const engine::Database& database,
-                                     const Subject& subject) const {
-    GRAPE_TRY(base::make_directory(directory_, nullptr));
-    GRAPE_TRY(base::make_new_directory(scratch, nullptr));
-    const std::string copy = cat(scratch, "/database"), archive = cat(scratch, "/archive");
-    GRAPE_TRY(back_up(database, subject, copy));
+Result<Description> Store::shelve(const std::string& copy, const Subject& subject) const {
+    const std::string archive = cat(directory_, kCreateScratch, "/archive");
     GRAPE_TRY(check_room(size_of_files(copy)));
     GRAPE_ASSIGN(const std::string checksum, write_archive(copy, archive));
 
@@ -244,15 +262,18 @@ Result<Description> Store::create_in(const std::string& scratch, const engine::D
     return description;
 }
 
-Status Store::back_up(const engine::Database& database, const Subject& subject,
-                      const std::string& path) const {
+Result<uint64_t> Store::back_up(const engine::Database& database, const Subject& subject,
+                                const std::string& path) const {
     Status room;
-    const auto has_room = [&](uint64_t, uint64_t) {
+    uint64_t points = 0;
+    const auto has_room = [&](uint64_t, uint64_t total) {
+        points = total;
         room = check_room(0);
         return room.ok();
     };
     const Status copied = database.back_up({path, collection_of(subject), has_room, nullptr});
-    return room.ok() ? copied : room;
+    GRAPE_TRY(room.ok() ? copied : room);
+    return points;
 }
 
 Status Store::check_room(uint64_t bytes) const {

@@ -52,6 +52,11 @@ class Store {
     void delete_leftovers() const;
     // Waits while another snapshot is being created. Returns Code::busy if too many are waiting.
     base::Result<Description> create(const WithDatabase& with_database, const Subject& subject);
+    // Makes a backup as create() does, and calls `use` with its temporary directory. Other
+    // snapshots do not wait for `use`.
+    using UseCopy = std::function<base::Status(const std::string& directory, uint64_t points)>;
+    base::Status lend_copy(const WithDatabase& with_database, const Subject& subject,
+                           const UseCopy& use);
     // Returns them sorted by name.
     base::Result<std::vector<Description>> list(const Subject& subject) const;
     base::Result<base::File> open(const Subject& subject, std::string_view name) const;
@@ -83,15 +88,14 @@ class Store {
   private:
     // Counts a call as running until the result is destroyed.
     std::shared_ptr<void> count_running(const std::string& collection, uint64_t Counts::*count);
-    base::Result<Description> create_in_turn(const WithDatabase& with_database,
-                                             const Subject& subject);
+    base::Status copy_in_turn(const WithDatabase& with_database, const Subject& subject,
+                              const UseCopy& use);
     base::Status check_room(uint64_t bytes) const;
-    base::Status back_up(const engine::Database& database, const Subject& subject,
-                         const std::string& path) const;
+    // Returns the number of points.
+    base::Result<uint64_t> back_up(const engine::Database& database, const Subject& subject,
+                                   const std::string& path) const;
     base::Result<Description> find(const std::string& folder, std::string_view name) const;
-    base::Result<Description> create_in(const std::string& scratch,
-                                        const engine::Database& database,
-                                        const Subject& subject) const;
+    base::Result<Description> shelve(const std::string& copy, const Subject& subject) const;
     base::Status restore_in(engine::Database& database, const Restore& restore) const;
 
     const std::string directory_;
@@ -101,6 +105,7 @@ class Store {
     const uint64_t reserve_bytes_;
     std::atomic<bool> is_stopped_ = false;
     std::atomic<uint32_t> creating_ = 0, restoring_ = 0;  // with the calls that wait
+    std::atomic<uint64_t> lent_copies_ = 0;
     base::Mutex create_mutex_;
     mutable base::Mutex counts_mutex_;
     std::map<std::string, Counts> counts_ GRAPE_GUARDED_BY(counts_mutex_);

@@ -95,7 +95,8 @@ support::Exit run_create(const syntax::Arguments& arguments, support::Output& ou
     if (out.json()) {
         out.line("{\"created\":" + support::quote(collection) + "}");
     } else {
-        out.line("created collection '" + collection + "' in " + arguments.text("DATABASE"));
+        out.line("created collection '" + collection + "' in " +
+                 requests::database_name(arguments));
     }
     return support::Exit::ok;
 }

@@ -146,7 +146,7 @@ support::Exit run_info(const syntax::Arguments& arguments, support::Output& out)
         if (out.json()) {
             info_json(session, out);
         } else {
-            info_text(session, arguments.text("DATABASE"), out);
+            info_text(session, requests::database_name(arguments), out);
         }
         return support::Exit::ok;
     }

@@ -4,6 +4,7 @@
 
 #include "tools/grape/commands/run.h"
 #include "tools/grape/inspect/inspect.h"
+#include "tools/grape/requests/session.h"
 #include "tools/grape/support/json.h"
 
 namespace grape::cli::commands {
@@ -67,7 +68,8 @@ void print_report(const DirectoryReport& report, support::Output& out) {
 }  // namespace
 
 support::Exit run_inspect(const syntax::Arguments& arguments, support::Output& out) {
-    const DirectoryReport report = inspect::inspect_directory(arguments.text("DATABASE"));
+    const DirectoryReport report =
+        inspect::inspect_directory(requests::database_directory(arguments));
     if (report.status != GRAPE_OK) {
         throw support::Failure(support::exit_of(report.status), report.message, report.status);
     }

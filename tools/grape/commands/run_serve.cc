@@ -4,6 +4,7 @@
 
 #include "core/base/system/command/programs.h"
 #include "tools/grape/commands/run.h"
+#include "tools/grape/requests/session.h"
 #include "tools/grape/support/failure.h"
 
 namespace grape::cli::commands {
@@ -16,7 +17,8 @@ support::Exit run_serve(const syntax::Arguments& arguments, support::Output&) {
             words.push_back(std::string("--") + option.name + (is_flag ? "" : "=" + value));
         }
     }
-    if (arguments.has("DATABASE")) words.insert(words.end(), {"--", arguments.text("DATABASE")});
+    if (arguments.has("DATABASE"))
+        words.insert(words.end(), {"--", requests::database_directory(arguments)});
     if (base::system::command::replace_process(words) == ENOSYS) {
         throw support::Failure(support::Exit::invalid,
                                "cannot start grape-server: it runs only on Linux; use a virtual "
@@ -28,7 +30,7 @@ support::Exit run_serve(const syntax::Arguments& arguments, support::Output&) {
         "package grape-server, or install its libraries and then run pip install --force-reinstall "
         "--no-deps --no-cache-dir on Grape's sources; on Debian: apt-get install pkg-config "
         "protobuf-compiler libprotobuf-dev libuv1-dev libssl-dev libnghttp2-dev libboost-dev "
-        "libyaml-cpp-dev libarchive-dev libcurl4-openssl-dev zlib1g-dev libzstd-dev "
+        "libyaml-cpp-dev libarchive-dev zlib1g-dev libzstd-dev "
         "(on Debian 12, libboost1.81-dev instead of libboost-dev)");
 }
 

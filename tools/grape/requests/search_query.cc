@@ -4,6 +4,7 @@
 
 #include "tools/grape/input/standard_input.h"
 #include "tools/grape/requests/payload_fields.h"
+#include "tools/grape/requests/session.h"
 #include "tools/grape/support/embedder.h"
 #include "tools/grape/support/program.h"
 #include "tools/grape/support/text.h"
@@ -82,7 +83,7 @@ std::string field_to_rank(const syntax::Arguments& arguments, bool has_meaning, 
     throw Failure(Exit::invalid,
                   cat(field.empty() ? "--text: no payload field has a text index"
                                     : cat("--field: '", field, "' has no text index"),
-                      "; create one with: grape create-index ", arguments.text("DATABASE"), " ",
+                      "; create one with: grape create-index ", database_name(arguments), " ",
                       collection, " ", field.empty() ? "FIELD" : field, " --type text"));
 }
 

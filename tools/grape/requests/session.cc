@@ -1,6 +1,7 @@
 #include "tools/grape/requests/session.h"
 
 #include <algorithm>
+#include <cctype>
 #include <chrono>
 #include <future>
 #include <memory>
@@ -43,6 +44,12 @@ Database open(const syntax::Arguments& arguments, Access access) {
     throw failure_of(error);
 }
 
+bool is_url(std::string text) {
+    for (char& each : text)
+        each = static_cast<char>(std::tolower(static_cast<unsigned char>(each)));
+    return text.starts_with("http://") || text.starts_with("https://");
+}
+
 Database open_in_memory() {
     OpenOptions options;
     options.in_memory = true;
@@ -69,6 +76,17 @@ std::string new_key() {
     std::string key = base::system::command::variable("GRAPE_NEW_KEY").value_or("");
     if (!key.empty()) return key;
     throw support::Failure(support::Exit::usage, "GRAPE_NEW_KEY: set it to the new key");
+}
+
+std::string database_name(const syntax::Arguments& arguments) {
+    const std::string text = arguments.text("DATABASE");
+    return is_url(text) ? text.substr(0, text.find('?')) : text;
+}
+
+std::string database_directory(const syntax::Arguments& arguments) {
+    if (!is_url(arguments.text("DATABASE"))) return arguments.text("DATABASE");
+    throw support::Failure(support::Exit::usage,
+                           "DATABASE: this command needs a directory, not a URL");
 }
 
 Session::Session(const syntax::Arguments& arguments, Access access)

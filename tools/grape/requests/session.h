@@ -25,6 +25,11 @@ T must(Result<T> result) {
 std::optional<std::string> database_key();  // GRAPE_KEY, if it is set
 std::string new_key();                      // GRAPE_NEW_KEY; throws a Failure if it is not set
 
+// Returns the argument DATABASE for messages: a URL loses its parameters, which can contain a key.
+std::string database_name(const syntax::Arguments& arguments);
+// Returns it as it is. Throws a Failure if it is a URL.
+std::string database_directory(const syntax::Arguments& arguments);
+
 enum class Access {
     read,    // existing database; no background work
     write,   // existing database

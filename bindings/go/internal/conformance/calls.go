@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"os"
 	"path/filepath"
 	"reflect"
 
@@ -186,7 +187,7 @@ func open(c *calls, s step) (any, error) {
 	path, isFile := s.arguments["path"].(string)
 	if isFile {
 		path = filepath.Join(c.folder, path)
-	} else {
+	} else if path = os.Getenv("GRAPE_TEST_URL"); path == "" || len(s.arguments) != 0 {
 		path = ":memory:"
 	}
 	options := grape.Options{MustExist: s.arguments["create"] == false, Exclusive: s.arguments["shared"] != true}

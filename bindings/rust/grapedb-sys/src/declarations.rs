@@ -96,6 +96,21 @@ pub struct grape_db {
 }
 
 #[repr(C)]
+pub struct grape_http_request {
+    pub url: *const c_char,
+    pub headers: *const *const c_char,
+    pub header_count: usize,
+    pub body: *const c_void,
+    pub body_bytes: usize,
+    pub timeout_ms: u64,
+}
+
+#[repr(C)]
+pub struct grape_http_response {
+    _private: [u8; 0],
+}
+
+#[repr(C)]
 pub struct grape_open_options {
     pub struct_size: u32,
     pub api_version: u32,
@@ -112,6 +127,7 @@ pub struct grape_open_options {
     pub key: *const c_char,
     pub on_state: grape_state_fn,
     pub build_threads_max: u64,
+    pub transport: grape_transport_fn,
 }
 
 #[repr(C)]
@@ -173,6 +189,7 @@ pub struct grape_vectors {
 pub type grape_free_fn = Option<unsafe extern "C" fn(ctx: *mut c_void)>;
 pub type grape_state_fn = Option<unsafe extern "C" fn(ctx: *mut c_void, state: i32)>;
 pub type grape_log_fn = Option<unsafe extern "C" fn(ctx: *mut c_void, level: i32, message: *const c_char)>;
+pub type grape_transport_fn = Option<unsafe extern "C" fn(ctx: *mut c_void, request: *const grape_http_request, response: *mut grape_http_response, error: *mut grape_error) -> grape_status>;
 pub type grape_stop_fn = Option<unsafe extern "C" fn(ctx: *mut c_void) -> i32>;
 pub type grape_completion_fn = Option<unsafe extern "C" fn(ctx: *mut c_void, status: grape_status, reply: *mut grape_buffer, error: *const grape_error)>;
 pub type grape_backup_fn = Option<unsafe extern "C" fn(ctx: *mut c_void, points_done: u64, points_total: u64) -> i32>;
@@ -188,6 +205,7 @@ unsafe extern "C" {
     pub fn grape_error_reason(error: *const grape_error) -> *const c_char;
     pub fn grape_error_field(error: *const grape_error, field: *mut c_char, size: usize) -> usize;
     pub fn grape_buffer_release(buffer: *mut grape_buffer);
+    pub fn grape_http_receive(response: *mut grape_http_response, http_status: i32, data: *const c_void, size: usize) -> grape_status;
     pub fn grape_open_options_init(options: *mut grape_open_options, struct_size: u32);
     pub fn grape_open(path: *const c_char, options: *const grape_open_options, out: *mut *mut grape_db, error: *mut grape_error) -> grape_status;
     pub fn grape_close(db: *mut grape_db, error: *mut grape_error) -> grape_status;

@@ -108,7 +108,8 @@ impl Default for Options {
 }
 
 impl Options {
-    /// Opens the database in a directory, which is created if necessary.
+    /// Opens the database in a directory, which is created if necessary. A URL connects to a server
+    /// or a cluster; `docs/url.md` explains it.
     pub fn open(self, path: impl AsRef<Path>) -> Result<Database> {
         let flags = if self.shared { sys::GRAPE_OPEN_SHARED } else { 0 };
         self.open_with(&path_text(path.as_ref())?, flags)

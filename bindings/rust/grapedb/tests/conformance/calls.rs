@@ -95,7 +95,10 @@ impl Calls {
         };
         let db = match arguments["path"].as_str() {
             Some(path) => call!(Options::open(options, self.folder.join(path)))?,
-            None => call!(Options::open_in_memory(options))?,
+            None => match std::env::var("GRAPE_TEST_URL") {
+                Ok(url) if arguments.is_null() => call!(Options::open(options, url))?,
+                _ => call!(Options::open_in_memory(options))?,
+            },
         };
         self.databases.push(Box::into_raw(Box::new(db)));
         Ok(Value::Null)

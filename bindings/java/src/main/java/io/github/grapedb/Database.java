@@ -189,16 +189,17 @@ public final class Database implements AutoCloseable {
 
     // --- only synchronous ---
 
-    /** Opens the database in a directory, and creates it if necessary. */
+    /** Opens the database in a directory, and creates it if necessary. A URL connects to a server or a cluster. */
     public static Database open(String path) {
         return open(path, o -> {});
     }
 
-    /** Opens the database in a directory. */
+    /** Opens the database in a directory, or at a URL. */
     public static Database open(String path, Consumer<OpenOptions> options) {
         OpenOptions chosen = new OpenOptions();
         options.accept(chosen);
-        return new Database(chosen.open(Paths.get(path).toString()));
+        boolean isUrl = path.matches("(?is)https?://.*");
+        return new Database(chosen.open(isUrl ? path : Paths.get(path).toString()));
     }
 
     /** Creates a database without files. */

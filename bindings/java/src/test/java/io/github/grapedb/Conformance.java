@@ -72,6 +72,11 @@ final class Conformance {
         Map<String, Object> options = new LinkedHashMap<>(arguments);
         Object path = options.remove("path");
         options.putIfAbsent("shared", false);
+        String url = System.getenv("GRAPE_TEST_URL");
+        if (url != null && arguments.isEmpty()) {
+            databases.add((Database) call(Database.class, "open", url));
+            return;
+        }
         databases.add((Database) (path == null ? call(Database.class, "inMemory", Arguments.options(options))
                 : call(Database.class, "open", folder.resolve((String) path).toString(), Arguments.options(options))));
     }

@@ -1,0 +1,49 @@
+// LocalRunner: runs operations on a database that this process has open, without any restriction.
+// Not thread-safe: belongs to one call.
+#pragma once
+
+#include <utility>
+
+#include "capi/shared/operation.h"
+
+namespace grape::capi::shared {
+
+class LocalRunner final : public Runner {
+  public:
+    // Receives the progress of a backup. Returns false to cancel it.
+    using Progress = std::function<bool(uint64_t done, uint64_t total)>;
+
+    LocalRunner(engine::Database& database, request::WriteOptions defaults, Progress progress,
+                index::Interrupt* interrupt = nullptr)
+        : Runner(std::move(defaults), interrupt),
+          database_(database),
+          progress_(std::move(progress)) {}
+
+    base::MemoryHold hold_memory() const override { return database_.hold_memory(); }
+    bool computes(const embed::Documents&) const override { return false; }
+    base::Result<request::Bm25Texts> bm25_texts(const std::string& collection,
+                                                const std::string& vector) override {
+        return database_.bm25_texts(collection, vector);
+    }
+    void warn_once(const std::string& message) override { database_.warn_once(message); }
+    rest::HttpReply respond(const rest::HttpRequest& request, const RunRequest& run) override {
+        const auto keys = [this](const std::string& name) { return database_.shard_keys(name); };
+        return rest::respond(request, {run, keys});
+    }
+    base::Result<engine::Health> health() override { return database_.health(); }
+    base::Status back_up(engine::backup::BackupOptions options, bool with_progress) override {
+        if (with_progress) options.progress = progress_;
+        return database_.back_up(options);
+    }
+
+  private:
+    base::Result<reply::Reply> execute_as_is(request::Request& request,
+                                             index::Interrupt* interrupt) override {
+        return database_.execute(request, nullptr, interrupt);
+    }
+
+    engine::Database& database_;
+    const Progress progress_;
+};
+
+}  // namespace grape::capi::shared
