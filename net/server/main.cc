@@ -1,26 +1,22 @@
-// The program grape-server: reads the command line, runs a Server and handles signals.
+// The program grape-server: reads the command line, runs a server through grape/server.h and
+// handles signals.
 #include <getopt.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
 
-#include <cerrno>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
-#include <filesystem>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
 
-#include "core/base/split.h"
-#include "core/base/system/descriptors_posix.h"
-#include "core/base/utf8.h"
-#include "net/server/server.h"
+#include "capi/include/grape/server.h"
 
 namespace grape::net::server {
 namespace {
-
-using base::LogLevel;
-using base::Result;
-using base::Status;
 
 constexpr int kExitFailure = 1, kExitUsage = 2;
 // systemd does not restart after this, because each attempt with a wrong PIN can help to lock a
@@ -53,29 +49,31 @@ enum class Task : uint8_t { serve, print_config, print_version, print_help };
 
 struct CommandLine {
     Task task = Task::serve;
-    settings::Sources sources;
+    const char* config_path = nullptr;
+    std::vector<std::string> settings = {};
+    const char* mistake = nullptr;
 };
 
-Status apply_option(int letter, std::string_view value, CommandLine& out) {
-    auto& changes = out.sources.command_line;
-    if (letter == 'H') changes.emplace_back("service.host", value);
-    if (letter == 'P') changes.emplace_back("service.http_port", value);
-    if (letter == 'G') changes.emplace_back("service.grpc_port", value);
-    if (letter == 'B') changes.emplace_back("cluster.bootstrap", value);
-    if (letter == 'J') changes.emplace_back("cluster.join", value);
-    if (letter == 'N') changes.emplace_back("cluster.p2p.port", value);
-    if (letter == 'C') out.sources.file = value;
+void apply_option(int letter, const char* value, CommandLine& out) {
+    const auto set = [&](const char* key) { out.settings.push_back(std::string(key) + value); };
+    if (letter == 'H') set("service.host=");
+    if (letter == 'P') set("service.http_port=");
+    if (letter == 'G') set("service.grpc_port=");
+    if (letter == 'B') set("cluster.bootstrap=");
+    if (letter == 'J') set("cluster.join=");
+    if (letter == 'N') set("cluster.p2p.port=");
+    if (letter == 'D') set("storage.storage_path=");
+    if (letter == 'S') set("");
+    if (letter == 'C') out.config_path = value;
     if (letter == 'p') out.task = Task::print_config;
     if (letter == 'v') out.task = Task::print_version;
     if (letter == 'h') out.task = Task::print_help;
-    if (letter != 'S') return {};
-    if (value.find('=') == value.npos) return Status::make_invalid("--set: expected KEY=VALUE");
-    const std::string_view key = base::take_until('=', value);
-    changes.emplace_back(key, value);
-    return {};
+    if (letter == '?') out.mistake = "--help lists the options";
+    if (letter == 'S' && out.settings.back().find('=') == std::string::npos)
+        out.mistake = "--set: expected KEY=VALUE";
 }
 
-Result<CommandLine> read_command_line(int count, char** words) {
+CommandLine read_command_line(int count, char** words) {
     static constexpr option kOptions[] = {
         {"host", required_argument, nullptr, 'H'},
         {"port", required_argument, nullptr, 'P'},
@@ -92,29 +90,34 @@ Result<CommandLine> read_command_line(int count, char** words) {
         {}};
     CommandLine out;
     for (int letter = 0; (letter = ::getopt_long(count, words, "h", kOptions, nullptr)) != -1;) {
-        if (letter == '?') return Status::make_invalid("--help lists the options");
-        GRAPE_TRY(apply_option(letter, optarg != nullptr ? optarg : "", out));
+        apply_option(letter, optarg != nullptr ? optarg : "", out);
+        if (out.mistake != nullptr) return out;
     }
-    if (optind + 1 < count) return Status::make_invalid("expected only one directory");
-    if (optind < count)
-        out.sources.command_line.emplace_back("storage.storage_path", words[optind]);
-    for (char** each = environ; *each != nullptr; ++each) out.sources.environment.push_back(*each);
+    if (optind + 1 < count) out.mistake = "expected only one directory";
+    if (optind < count) apply_option('D', words[optind], out);
     return out;
 }
 
-int report_error(const Status& status, int exit_code) {
-    std::fprintf(stderr, "grape-server: %s\n", base::printable(status.message()).c_str());
+int report_error(const char* message, int exit_code) {
+    std::fprintf(stderr, "grape-server: %s\n", message);
     return exit_code;
 }
 
-Status reload(Server& server, const settings::Sources& sources, const settings::Settings& running,
-              const report::Log& log) {
-    // A second read of a pipe would block, or return a configuration without its keys.
-    if (std::error_code ignored; std::filesystem::is_fifo(sources.file, ignored))
-        return Status::make_invalid(sources.file, ": a pipe cannot be read again");
-    GRAPE_ASSIGN(const settings::Loaded loaded, settings::load(sources, &running));
-    for (const std::string& each : loaded.warnings) log.write(LogLevel::warning, each);
-    return server.reload(loaded.settings);
+// One call, so that lines do not mix.
+void print_line(void*, int32_t, const char* line) {
+    const std::string whole = std::string(line) + '\n';
+    std::fwrite(whole.data(), 1, whole.size(), stderr);
+}
+
+void print_warning(void*, int32_t, const char* text) {
+    std::fprintf(stderr, "warning: %s\n", text);
+}
+
+// The signals are blocked, so they are pending until the server has started.
+int32_t has_stop_signal(void*) {
+    sigset_t pending;
+    return ::sigpending(&pending) == 0 &&
+           (sigismember(&pending, SIGINT) == 1 || sigismember(&pending, SIGTERM) == 1);
 }
 
 // Tells systemd that the server accepts requests, if it has started the server: see sd_notify(3).
@@ -135,78 +138,62 @@ void announce_to_systemd() {
     ::close(descriptor);
 }
 
-// Returns the next signal. Meanwhile it renews the certificates.
-int wait_for(const sigset_t& signals, const settings::Settings& settings, Server& server,
-             const report::Log& log) {
-    const timespec pause = {static_cast<time_t>(settings.tls_reload_s), 0};
-    const bool renews = settings.enable_tls && settings.tls_reload_s != 0;
-    for (;;) {
-        const int number = ::sigtimedwait(&signals, nullptr, renews ? &pause : nullptr);
-        if (number > 0) return number;
-        if (errno != EAGAIN) continue;
-        if (const Status status = server.renew_certificates(); !status.ok())
-            log.write(LogLevel::error, "certificates not renewed", {{"error", status.message()}});
-    }
-}
-
-Status serve(const settings::Loaded& loaded, const settings::Sources& sources) {
+grape_status serve(grape_server* server) {
     sigset_t signals;
     sigemptyset(&signals);
     for (const int each : {SIGHUP, SIGINT, SIGTERM}) sigaddset(&signals, each);
     ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
     std::signal(SIGPIPE, SIG_IGN);
     std::signal(SIGXFSZ, SIG_IGN);
-
-    const report::Log log(loaded.settings);
-    for (const std::string& key : loaded.ignored) {
-        log.write(LogLevel::warning, "unknown setting ignored", {{"key", key}});
-    }
-    for (const std::string& each : loaded.warnings) log.write(LogLevel::warning, each);
-    Server server(loaded.settings);
-    GRAPE_TRY(server.start());
+    if (const grape_status started = grape_server_start(server); started < 0) return started;
     announce_to_systemd();
-    while (wait_for(signals, loaded.settings, server, log) == SIGHUP) {
-        const Status status = reload(server, sources, loaded.settings, log);
-        log.write(status.ok() ? LogLevel::info : LogLevel::error,
-                  status.ok() ? "reloaded" : "not reloaded", {{"error", status.message()}});
+    for (int number = 0; number != SIGINT && number != SIGTERM;) {
+        number = ::sigwaitinfo(&signals, nullptr);
+        if (number == SIGHUP) grape_server_reload(server);  // it logs the outcome
     }
-    log.write(LogLevel::info, "stopping");
     // A second signal ends the process at once, which loses no acknowledged write.
     sigdelset(&signals, SIGHUP);
     ::pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);
-    return server.stop();
+    return grape_server_stop(server);
 }
 
 int run_program(int count, char** words) {
-    const Result<CommandLine> line = read_command_line(count, words);
-    if (!line.ok()) return report_error(line.status(), kExitUsage);
-    if (line->task == Task::print_help || line->task == Task::print_version) {
-        std::fputs(line->task == Task::print_help ? kHelp : "grape-server " GRAPE_VERSION "\n",
+    const CommandLine line = read_command_line(count, words);
+    if (line.mistake != nullptr) return report_error(line.mistake, kExitUsage);
+    if (line.task == Task::print_help || line.task == Task::print_version) {
+        std::fputs(line.task == Task::print_help ? kHelp : "grape-server " GRAPE_VERSION "\n",
                    stdout);
         return 0;
     }
-    const Result<settings::Loaded> loaded = settings::load(line->sources);
-    if (!loaded.ok()) return report_error(loaded.status(), kExitUsage);
-    if (line->task == Task::print_config) {
-        for (const std::string& each : loaded->warnings)
-            std::fprintf(stderr, "warning: %s\n", base::printable(each).c_str());
-        std::fputs(settings::describe(loaded->settings).c_str(), stdout);
+    std::vector<const char*> settings;
+    for (const std::string& each : line.settings) settings.push_back(each.c_str());
+    settings.push_back(nullptr);
+    const bool serves = line.task == Task::serve;
+    grape_server_options options = GRAPE_SERVER_OPTIONS_INIT;
+    options.flags = serves ? GRAPE_SERVER_OWNS_PROCESS : GRAPE_SERVER_ONLY_SETTINGS;
+    options.settings = settings.data();
+    options.environment = environ;
+    options.config_path = line.config_path;
+    options.log = serves ? print_line : print_warning;
+    options.is_stopping = has_stop_signal;
+    options.on_failure = [](void*, const char*) { ::_exit(kExitFailure); };
+    grape_server* server = nullptr;
+    const grape_status created = grape_server_create(&options, &server);
+    const std::unique_ptr<grape_server, void (*)(grape_server*)> owner(server, grape_server_free);
+    if (created < 0) return report_error(grape_server_error(server), kExitUsage);
+    if (!serves) {
+        std::fputs(grape_server_settings(server), stdout);
         return 0;
     }
-    if (loaded->settings.storage_path.empty()) {
-        return report_error(Status::make_invalid("the directory of the database is required"),
-                            kExitUsage);
-    }
-    const Status status = serve(*loaded, line->sources);
-    if (status.code() == base::Code::key && std::getenv("NOTIFY_SOCKET") != nullptr)
-        return report_error(status, kExitWrongKey);
-    return status.ok() ? 0 : report_error(status, kExitFailure);
+    const grape_status status = serve(server);
+    if (status == GRAPE_E_KEY && std::getenv("NOTIFY_SOCKET") != nullptr)
+        return report_error(grape_server_error(server), kExitWrongKey);
+    return status == GRAPE_OK ? 0 : report_error(grape_server_error(server), kExitFailure);
 }
 
 }  // namespace
 }  // namespace grape::net::server
 
 int main(int count, char** words) {
-    grape::base::system::occupy_closed_streams();  // for the descriptors of libuv
     return grape::net::server::run_program(count, words);
 }

@@ -164,6 +164,7 @@ Host::Host(Options options)
       network_({options_.host, options_.token, options_.port,
                 [this](const std::string& address) { return Answerer(*this, address); },
                 [this](NodeId from, std::vector<Message> messages) {
+                    if (has_failed_) return;
                     std::erase_if(messages, is_malformed_write);
                     for (Message& each : messages) {
                         drop_writes_without_room(options_.directory, each);
@@ -173,8 +174,25 @@ Host::Host(Options options)
                 }}),
       shards_(options_, network_, [this](Event event) {
           if (Call* call = std::get_if<Call>(&event)) call->id = ++last_call_;
-          events_.put(std::move(event));
-      }) {}
+          if (!has_failed_) events_.put(std::move(event));
+      }) {
+    options_.fail = [this, report = std::move(options_.fail)](const Status& failure) {
+        if (!has_failed_.exchange(true)) report(failure);
+        halt();
+    };
+}
+
+void Host::halt() {
+    events_.close();
+    batches_.close();
+    const base::MutexLock lock(mutex_);
+    end_all_calls();
+}
+
+void Host::end_all_calls() {
+    while (!callers_.empty())
+        end_call({callers_.begin()->first, Status::make_unknown_outcome("the node is stopping")});
+}
 
 bool Host::is_node_directory(const base::Path& directory) {
     return base::exists(directory / "log/GRAPE");
@@ -236,7 +254,7 @@ void Host::hand_over() {
 }
 
 Status Host::stop() {
-    if (node_thread_.running()) hand_over();
+    if (node_thread_.running() && !has_failed_) hand_over();
     events_.close();
     if (node_thread_.running()) node_thread_.join();
     batches_.close();
@@ -244,9 +262,7 @@ Status Host::stop() {
     {
         const base::MutexLock lock(mutex_);
         if (std::exchange(is_stopped_, true)) return {};
-        while (!callers_.empty())
-            end_call(
-                {callers_.begin()->first, Status::make_unknown_outcome("the node is stopping")});
+        end_all_calls();
     }
     shards_.interrupt();
     journal_.close();
@@ -260,7 +276,8 @@ std::vector<Outcome> Host::run(std::vector<Call> calls) {
     caller.outcomes.resize(calls.size());
     {
         const base::MutexLock lock(mutex_);
-        if (is_stopped_) return {calls.size(), {0, Status::make_closed("the node is stopping")}};
+        if (is_stopped_ || has_failed_)
+            return {calls.size(), {0, Status::make_closed("the node is stopping")}};
         for (Call& each : calls) {
             each.id = caller.first_call + caller.missing++;
             callers_[each.id] = &caller;
@@ -312,6 +329,7 @@ Result<std::shared_ptr<const Catalogue>> Host::latest_catalogue(uint64_t timeout
 }
 
 Status Host::check_running() const {
+    if (has_failed_) return Status::make_closed("the node has failed; see its log");
     const base::MutexLock lock(mutex_);
     return is_stopped_ ? Status::make_closed("the node is stopping") : Status();
 }
@@ -352,6 +370,7 @@ void Host::step_here() {
 }
 
 void Host::step(bool ticks) {
+    if (has_failed_) return;
     const uint64_t now_ms = monotonic_ms();
     for (Event& each : events_.take()) node_->step(now_ms, std::move(each));
     if (ticks) {
@@ -364,7 +383,7 @@ void Host::step(bool ticks) {
 }
 
 void Host::carry_out(Effects effects) {
-    if (!effects.failure.ok()) options_.fail(effects.failure);
+    if (!effects.failure.ok()) return options_.fail(effects.failure);
     const Catalogue& catalogue = *node_->view().catalogue;
     if (effects.batch.catalogue != nullptr) {
         publish_view();  // before any node is told that this one has the catalogue
@@ -418,7 +437,8 @@ void Host::run_log() {
         std::vector<Batch> batches = batches_.take();
         if (batches.empty()) continue;
         // After a failed sync, nothing is known about the disk.
-        if (const Status written = log_->write(batches); !written.ok()) options_.fail(written);
+        if (const Status written = log_->write(batches); !written.ok())
+            return options_.fail(written);
         for (Batch& batch : batches) {
             for (const ReplicaId each : batch.dropped) shards_.drop(each);
             events_.put(Stored{std::move(batch)});

@@ -49,7 +49,8 @@ class Host {
     // Counts the parts of searches that this node has sent to shards.
     std::atomic<uint64_t>& shard_searches() const { return shard_searches_; }
     MemoryShares& memory() { return shards_.memory(); }
-    // Returns Code::closed after stop().
+    bool has_failed() const { return has_failed_; }
+    // Returns Code::closed after stop() or a failure.
     base::Status check_running() const;
     // Removes what was deleted before this call from the files of all nodes (erasure.cc).
     base::Status erase_deleted();
@@ -69,6 +70,8 @@ class Host {
     void step_here();
     void step(bool ticks) GRAPE_REQUIRES(node_mutex_);
     void hand_over();
+    void halt() GRAPE_EXCLUDES(mutex_);
+    void end_all_calls() GRAPE_REQUIRES(mutex_);
     void carry_out(Effects effects);
     void publish_view();
     void inspect_shards(uint64_t now_ms);
@@ -96,6 +99,7 @@ class Host {
     std::atomic<CallId> last_call_ = 0;
     mutable std::atomic<uint64_t> shard_searches_ = 0;
     std::atomic_flag is_erasing_;
+    std::atomic<bool> has_failed_ = false;
     base::Thread node_thread_, log_thread_;
 
     mutable base::Mutex mutex_;

@@ -25,7 +25,8 @@ struct Options {
     base::Logger logger;
     // Asked while the node waits for others at its first start.
     std::function<bool()> is_stopping;
-    // Called if the node cannot go on, for example after a failed write. It must end the process.
+    // Called if the node cannot go on, for example after a failed write. If it returns, the node
+    // does nothing more, as if its process had ended.
     std::function<void(const base::Status&)> fail;
 };
 

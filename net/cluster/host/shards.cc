@@ -243,7 +243,7 @@ void Shards::run_next(const LanePointer& lane) {
         const base::MutexLock lock(mutex_);
         work.swap(lane->work.front());
     }
-    if (const Status done = base::catch_nomem(work); !done.ok()) options_.fail(done);
+    if (const Status done = base::catch_nomem(work); !done.ok()) return options_.fail(done);
     const base::MutexLock lock(mutex_);
     if (lane->pause_ms != 0) {
         lane->work.front().swap(work);
@@ -306,9 +306,11 @@ Result<std::vector<raft::Data>> Shards::apply_again(Lane& lane, const Job& job) 
         static_cast<void>(lane.data.close());  // it repeats the known failure
         const Status opened = lane.data.open();
         // Only a start of the node applies those entries again.
-        if (lane.data.applied() < applied)
-            options_.fail(
-                Status::make_io("replica ", job.replica.id, ": has lost applied entries"));
+        if (lane.data.applied() < applied) {
+            Status lost = Status::make_io("replica ", job.replica.id, ": has lost applied entries");
+            options_.fail(lost);
+            return lost;
+        }
         GRAPE_TRY(opened);
         lane.must_reopen = false;
     }
