@@ -190,6 +190,13 @@ bench_scaling() {
     run_with_package bench/scaling.py "$@"
 }
 
+bench_url() {
+    configure_server
+    build server net/server/grape-server
+    need_python tests/differential/requirements.txt
+    GRAPE_SERVER=$BUILD/server/net/server/grape-server run_with_package bench/url.py "$@"
+}
+
 bench_cluster() {
     configure_server
     build server net/server/grape-server
