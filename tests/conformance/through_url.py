@@ -16,9 +16,9 @@ import tempfile
 
 TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path += [os.path.join(TESTS, "server"), os.path.join(TESTS, "cluster")]
-from cluster_support import Cluster  # noqa: E402
-from server_support import Server  # noqa: E402
-from url_support import Relay, call, numbers, result  # noqa: E402
+from cluster_support import Cluster
+from server_support import Server
+from url_support import Relay, call, numbers, result
 
 
 class Site:
@@ -47,8 +47,8 @@ class Site:
             self.empty()
         # A cluster keeps the keys of other writes in the shards.
         outlives_collection = not self.is_cluster or path.endswith(("_collection", "_aliases"))
-        self.remembers |= (outlives_collection and b'"idempotency_key":"' in body.replace(b" ", b"")
-                           or path.endswith("/pause_background"))
+        has_key = b'"idempotency_key":"' in body.replace(b" ", b"")
+        self.remembers |= (outlives_collection and has_key) or path.endswith("/pause_background")
         return forward(next(self.nodes))
 
 

@@ -51,8 +51,8 @@ class Inside(contextlib.AbstractContextManager):
 def node_settings(directory):
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = free.getsockname()[1]
-    return [f"storage.storage_path={directory}/node", "cluster.token=a secret only for tests", f"cluster.p2p.port={port}",
-            "cluster.p2p.host=127.0.0.1", f"cluster.bootstrap=127.0.0.1:{port}"]
+    return [f"storage.storage_path={directory}/node", "cluster.token=a secret only for tests",
+            f"cluster.p2p.port={port}", "cluster.p2p.host=127.0.0.1", f"cluster.bootstrap=127.0.0.1:{port}"]
 
 
 def process_state():

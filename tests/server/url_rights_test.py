@@ -1,6 +1,5 @@
 """Tests that the route for handles with a URL has the permissions, limits and records of REST."""
 
-import glob
 import json
 import os
 import pathlib
@@ -135,7 +134,8 @@ def limits_and_records_are_those_of_rest(folder):
         result(call(server, {"delete_points": {"collection_name": "c", "points": [2]}}, revocable))
         assert call(server, {"count_points": {"collection_name": "c"}}, revocable).status == url.KEY
         assert server.metric('rest_responses_total{method="POST",endpoint="/grape/v1/delete_points",status="200"') == 1
-    lines = [json.loads(line) for path in glob.glob(folder + "/audit/*") for line in pathlib.Path(path).open()]
+    lines = [json.loads(line) for path in pathlib.Path(folder).glob("audit/*")
+             for line in path.read_bytes().splitlines()]
     assert [(each["endpoint"], each.get("collection"), each["status"]) for each in lines
             if each.get("subject") == "ada"] == [("/grape/v1/delete_points", "c", 200),
                                                  ("/grape/v1/count_points", None, 401)]

@@ -95,7 +95,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
             for each in self.clients.values():
                 each.close()
 
-    def do_POST(self):  # noqa: N802
+    def do_POST(self):
         body = self.rfile.read(int(self.headers["content-length"]))
 
         def forward(server):

@@ -216,9 +216,9 @@ def a_transaction_ends_if_one_of_its_writes_arrives_twice(folder):
 
     with Server(folder) as server, Relay(answer) as relay, grapedb.open(relay.url) as db:
         server.fill()
-        with pytest.raises(grapedb.RetryError, match="reply"), db.transaction() as transaction:
-            with pytest.raises(grapedb.RetryError, match="reply"):
-                transaction.collection("c").delete([1])
+        in_write, in_commit = (pytest.raises(grapedb.RetryError, match="reply") for _ in range(2))
+        with in_commit, db.transaction() as transaction, in_write:
+            transaction.collection("c").delete([1])
         assert server.count() == 3
 
 
