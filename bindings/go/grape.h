@@ -328,6 +328,33 @@ enum { GRAPE_LOG_ERROR = 1, GRAPE_LOG_WARNING = 2, GRAPE_LOG_INFO = 3, GRAPE_LOG
  *  database that is logging, and must not throw. */
 typedef void (*grape_log_fn)(void* ctx, int32_t level, const char* message);
 
+/** A request to a server, with the method POST. The pointers are valid during the call. */
+typedef struct grape_http_request {
+    const char* url;
+    const char* const* headers; /* each like "api-key: secret" */
+    size_t header_count;
+    const void* body;
+    size_t body_bytes;
+    uint64_t timeout_ms; /* 0: no limit */
+} grape_http_request;
+
+/** Receives the response from a transport. */
+typedef struct grape_http_response grape_http_response;
+
+/** Passes the status and the body of a response, also of an HTTP error, to the library. A transport
+ *  calls this once, or for each part of the body. After an error, it should return. */
+GRAPE_API grape_status grape_http_receive(grape_http_response* response, int32_t http_status,
+                                          const void* data, size_t size) GRAPE_NOEXCEPT;
+
+/** Sends a request for a handle with a URL, instead of libcurl, and waits for the response. Any
+ *  thread may call it, also several at the same time. It must not follow redirects, and should
+ *  return when grape_is_stopped() does.
+ *
+ *  @return GRAPE_OK after a whole response, GRAPE_E_BUSY if the server has certainly not got the
+ *          request, and otherwise GRAPE_E_IO. Write what is wrong into `error->message` */
+typedef grape_status (*grape_transport_fn)(void* ctx, const grape_http_request* request,
+                                           grape_http_response* response, grape_error* error);
+
 /** Options of grape_open().
  *
  *  With GRAPE_OPEN_SHARED, several processes can use a directory at the same time, and one
@@ -390,13 +417,14 @@ typedef struct grape_open_options {
     const char* key;             /* NULL: no encryption */
     /* Called with log_ctx; may be NULL. With GRAPE_OPEN_SHARED, only the owner has states. */
     grape_state_fn on_state;
-    uint64_t build_threads_max; /* that build an index for `optimize`; default: one per core */
+    uint64_t build_threads_max;   /* that build an index for `optimize`; default: one per core */
+    grape_transport_fn transport; /* for a URL; called with log_ctx; NULL: libcurl */
 } grape_open_options;
 
 #define GRAPE_OPEN_OPTIONS_INIT                                                                   \
     {                                                                                             \
         (uint32_t)sizeof(grape_open_options), GRAPE_API_VERSION, 0, 0, 0, NULL, NULL, NULL, 0, 0, \
-            0, 0, NULL, NULL, 0                                                                   \
+            0, 0, NULL, NULL, 0, NULL                                                             \
     }
 
 /** Sets all options to their defaults, like GRAPE_OPEN_OPTIONS_INIT, for languages without C
@@ -413,7 +441,14 @@ GRAPE_API void grape_open_options_init(grape_open_options* options,
  *  get an error instead), and SIGBUS if a memory-mapped file is truncated by another program or
  *  cannot be read.
  *
- *  @param path     the directory
+ *  With a URL instead of a path, the handle sends its calls to a grape-server or a cluster:
+ *
+ *      https://db1:6333,db2:6333,db3:6333?api_key=KEY
+ *
+ *  It repeats calls that fail on the way, and each write is applied once. docs/url.md has the
+ *  parameters, and the few differences from a directory.
+ *
+ *  @param path     the directory, or a URL that begins with http:// or https://
  *  @param options  NULL for the defaults
  *  @param out      receives the handle */
 GRAPE_API GRAPE_CHECKED grape_status grape_open(const char* path, const grape_open_options* options,
