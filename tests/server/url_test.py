@@ -5,6 +5,7 @@ import ctypes
 import http.client
 import json
 import os
+import pickle
 import random
 import signal
 import socket
@@ -165,6 +166,15 @@ def a_handle_keeps_its_connection_and_survives_a_restart(folder):
         with pytest.raises(grapedb.RetryError):
             db.request({"commit_transaction": {}, "transaction": number})
         assert server.count() == 2
+
+
+def a_pickle_has_the_url_but_never_a_key(folder):
+    with Server(folder) as server, grapedb.open(url_of(server)) as db:
+        server.fill()
+        assert pickle.loads(pickle.dumps(db.collection("c"))).count() == 3
+        for path, key in (url_of(server) + "?api_key=secret", None), (url_of(server), "api_key:secret"):
+            with grapedb.open(path, key=key) as keyed, pytest.raises(TypeError, match="with a secret"):
+                pickle.dumps(keyed)
 
 
 def a_suspended_server_is_left_for_the_next_address(folder):

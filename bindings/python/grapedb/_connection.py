@@ -11,7 +11,7 @@ import os
 import warnings
 import weakref
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any, ParamSpec, TypeVar
+from typing import Any, Generic, ParamSpec, Self, TypeVar, cast
 
 from . import _native
 from ._replies import points
@@ -19,7 +19,7 @@ from ._requests import encode
 from ._threads import in_thread
 from ._types import Durability
 from .embedders import Embedder, as_function, built_in
-from .errors import Error, InvalidError
+from .errors import ClosedError, Error, InvalidError
 from .results import Points
 
 P = ParamSpec("P")
@@ -58,6 +58,10 @@ def open_native(path: str, *, create: bool, durability: Durability, background: 
                             memory_bytes_max, checked_key(key), _log, build_threads_max)
 
 
+def is_url(path: str) -> bool:
+    return path.lower().startswith(("http://", "https://"))
+
+
 def checked_key(key: str | None) -> str | None:
     """Refuses a key that cannot be encoded, because a UnicodeEncodeError would contain it."""
     if key is not None and not isinstance(key, str):
@@ -87,14 +91,73 @@ def _log(level: int, message: str) -> None:
     _logger.log(_LOG_LEVELS.get(level, logging.DEBUG), "%s", message)
 
 
+class _Lazy(Generic[R]):
+    """An attribute that is computed when it is missing. If several threads do so, all get the first result.
+    The lock of `functools.cached_property` in Python 3.11 could be held during a fork."""
+
+    def __init__(self, compute: Callable[[Any], R]) -> None:
+        self._compute = compute
+
+    def __get__(self, owner: object, kind: type | None = None) -> R:
+        value: Any = self if owner is None else vars(owner).setdefault(self._compute.__name__, self._compute(owner))
+        return cast(R, value)
+
+
 class _Connection:
     """An open database, which is closed before the interpreter exits: its threads must not log
-    afterwards."""
+    afterwards. After a fork or from a pickle, it opens the database again when it is first used."""
 
-    def __init__(self, native: _native.Database) -> None:
-        self.native = native
+    def __init__(self, again: dict[str, Any] | None) -> None:
+        #: The arguments of `open_native()` that give the same database. None if there are none.
+        self._again = again
+        self._is_closed = False
         self.embedders: dict[str, Callable[[list[str], bool], Any]] = {}
         _connections.add(self)
+
+    @classmethod
+    def open(cls, path: str, **options: Any) -> Self:
+        native = open_native(path, **options)
+        connection = cls(None if path == ":memory:" else _for_reopening(path, options))
+        connection.native = native
+        return connection
+
+    @_Lazy
+    def native(self) -> _native.Database:
+        if self._is_closed or self._again is None:
+            raise ClosedError("the database is closed")
+        native = open_native(**self._again)
+        for model, function in self.embedders.items():
+            native.register_embedder(model, function)
+        return native
+
+    def close(self) -> None:
+        if "native" in vars(self):
+            self.native.close()
+        self._is_closed = True
+
+    def for_transaction(self) -> Self:
+        """Returns a connection that never opens the database again, because ids of transactions belong to a handle."""
+        fixed = type(self)(None)
+        fixed.native, fixed.embedders = self.native, self.embedders
+        return fixed
+
+    def forget_inherited(self) -> None:
+        """After a fork, drops the handle if this process can have its own."""
+        again = self._again
+        if again is not None and (again["shared"] or again["read_only"] or is_url(again["path"])):
+            vars(self).pop("native", None)
+            vars(self).pop("search", None)
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        if self._is_closed:
+            raise ClosedError("the database is closed")
+        if self._again is None:
+            raise TypeError("cannot pickle a transaction, or a database in memory")
+        path, key = self._again["path"], self._again["key"]
+        if (key and not key.startswith("file:")) or (is_url(path) and "api_key=" in path):
+            raise TypeError("cannot pickle a database with a secret, because the pickle would contain it; "
+                            'use key="file:PATH", or open the database in each process')
+        return type(self), (self._again,)
 
     def register(self, model: str, embedder: Embedder) -> None:
         function = as_function(embedder)
@@ -110,22 +173,45 @@ class _Connection:
         return len(self.embedders[model](["a"], False)[0])
 
 
+def _for_reopening(path: str, options: Mapping[str, Any]) -> dict[str, Any]:
+    """Returns arguments that do not depend on the working directory, and create no database."""
+    key = options["key"]
+    if key and key.startswith("file:"):
+        key = "file:" + _absolute(key.removeprefix("file:"))
+    name = os.fsdecode(path)
+    return {**options, "path": name if is_url(name) else _absolute(name), "key": key, "create": False}
+
+
+def _absolute(path: str) -> str:
+    """Unlike `os.path.abspath()`, keeps "..", which may follow a link."""
+    return path if os.path.isabs(path) else os.path.join(os.getcwd(), path)
+
+
 _connections: weakref.WeakSet[_Connection] = weakref.WeakSet()
+
+
+def _after_fork() -> None:
+    for connection in list(_connections):
+        connection.forget_inherited()
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_after_fork)
 
 
 @atexit.register
 def _close_all() -> None:
     for connection in list(_connections):
         with contextlib.suppress(Error):
-            connection.native.close()
+            connection.close()
 
 
 class Connection(_Connection):
     """Sends requests on the calling thread."""
 
-    def __init__(self, native: _native.Database) -> None:
-        super().__init__(native)
-        self.search = native.search
+    @_Lazy
+    def search(self) -> Callable[..., Points[Any] | None]:
+        return self.native.search
 
     def send(self, message: Mapping[str, Any]) -> Any:
         """Returns the `result` of the reply."""

@@ -242,6 +242,7 @@ def _pages(read: Callable[[Mapping[str, Any]], Buffer], pager: Pager) -> Iterato
 @contextlib.contextmanager
 def _one_state(connection: Connection) -> Iterator[Callable[[Mapping[str, Any]], Buffer]]:
     """Gives a function that reads pages in a new transaction."""
+    connection = connection.for_transaction()
     begin = {"begin_transaction": {"read_only": True, "timeout_ms": _STREAM_TIMEOUT_MS}}
     transaction = connection.send(begin)["transaction"]
     try:

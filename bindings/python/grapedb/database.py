@@ -12,7 +12,7 @@ from typing import Any, Literal, Self
 from . import _replies as replies
 from . import _requests as requests
 from ._arguments import as_list
-from ._connection import Connection, checked_key, open_native
+from ._connection import Connection, checked_key, is_url
 from ._texts import path_of, text_field_of
 from ._types import Distance, Durability, VectorParams
 from .collection import Collection
@@ -29,7 +29,12 @@ class Database:
 
     Any number of threads and processes can use a database at the same time. It is closed at the end
     of a `with` block, by `close()`, or when it and its collections are no longer used. Acknowledged
-    writes are also safe without this. After a fork, a child process must open the database itself.
+    writes are also safe without this.
+
+    After a fork or from a pickle, a database and its collections open it again when they are first used, so
+    they can be passed to `multiprocessing`. Transactions stay with their process, as do databases in memory and
+    those with `shared=False`. A pickle contains no embedders, and is refused if it would contain a key other than
+    "file:PATH".
 
     Messages of the library go to the logger "grapedb" of the module logging.
 
@@ -63,13 +68,13 @@ class Database:
                  build_threads_max: int = 0) -> None:
         #: The directory, ":memory:", or the URL without its parameters, which can contain a key.
         self.path = os.fspath(path)
-        if isinstance(path, str) and path.lower().startswith(("http://", "https://")):
+        if isinstance(path, str) and is_url(path):
             self.path = path.partition("?")[0]
-        self._connection = Connection(open_native(
+        self._connection = Connection.open(
             os.fspath(path), create=create, durability=durability, background=background,
             automatic_indexes=automatic_indexes, shared=shared, memory_bytes_max=memory_bytes_max,
             threads_max=threads_max, waiting_max=waiting_max, key=key, warm_up=warm_up,
-            read_only=read_only, low_priority=low_priority, build_threads_max=build_threads_max))
+            read_only=read_only, low_priority=low_priority, build_threads_max=build_threads_max)
 
     def __repr__(self) -> str:
         return f"<grapedb.{type(self).__name__} {self.path!r}>"
@@ -86,7 +91,7 @@ class Database:
         completed. Later calls raise ClosedError, except `close()`.
 
         Raises InvalidError in an embedder, a progress function or a log handler of any database."""
-        self._connection.call(self._connection.native.close)
+        self._connection.call(self._connection.close)
 
     def _send(self, operation: str, body: Mapping[str, Any] = {},
               durability: Durability | None = None, idempotency_key: str | None = None) -> Any:
@@ -399,6 +404,7 @@ class Transaction:
         self._is_open = False
 
     def __enter__(self) -> Self:
+        self._connection = self._connection.for_transaction()
         self._id = self._connection.send({"begin_transaction": self._options})["transaction"]
         self._is_open = True
         return self
