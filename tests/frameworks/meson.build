@@ -1,6 +1,7 @@
 # Runs the tests of packages that use Qdrant's Python client.
 tests_here = {
-  'langchain-qdrant': files('langchain-qdrant/test_vector_store.py', 'test_documentation.py'),
+  'langchain-qdrant': files('langchain-qdrant/test_vector_store.py', 'langchain-qdrant/test_grape_store.py',
+                            'test_documentation.py'),
   'qdrant-haystack': files('test_documentation.py'),
 }
 foreach package, more : tests_here

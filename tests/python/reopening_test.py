@@ -24,6 +24,11 @@ def in_child(function):
     assert os.waitpid(child, 0)[1] == 0
 
 
+def expect(error, call):
+    with pytest.raises(error):
+        call()
+
+
 @contextlib.contextmanager
 def opened(path="db", **options):
     with grapedb.open(path, **options) as db:
@@ -81,8 +86,7 @@ def test_a_transaction_stays_with_its_process():
             def child():
                 assert points.count() == 1
                 for call in inside.count, transaction.commit, transaction.rollback:
-                    with pytest.raises(grapedb.ForkedError):
-                        call()
+                    expect(grapedb.ForkedError, call)
 
             in_child(child)
             with pytest.raises(TypeError, match="transaction"):
@@ -93,13 +97,13 @@ def test_a_transaction_stays_with_its_process():
 
 def test_a_database_that_is_not_shared_stays_with_its_process():
     with opened(shared=False) as (_, points):
-        in_child(lambda: pytest.raises(grapedb.ForkedError, points.count))
+        in_child(lambda: expect(grapedb.ForkedError, points.count))
 
 
 def test_a_closed_database_stays_closed():
     with opened() as (db, points):
-        in_child(lambda: (db.close(), pytest.raises(grapedb.ClosedError, points.count)))
-    in_child(lambda: pytest.raises(grapedb.ClosedError, points.count))
+        in_child(lambda: (db.close(), expect(grapedb.ClosedError, points.count)))
+    in_child(lambda: expect(grapedb.ClosedError, points.count))
     with pytest.raises(grapedb.ClosedError):
         pickle.dumps(points)
 

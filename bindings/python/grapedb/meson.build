@@ -28,7 +28,8 @@ foreach name : ['__init__.py', '_arguments.py', '_connection.py', '_convert.py',
                 '_helper.py', '_local_mode.py', '_native.pyi', '_parquet.py', '_providers.py', '_replies.py',
                 '_requests.py', '_searches.py', '_service.py', '_table_writes.py', '_tables.py', '_texts.py',
                 '_collection_writes.py', '_decimals.py', '_scans.py', '_threads.py', '_types.py', 'collection.py',
-                'database.py', 'embedders.py', 'errors.py', 'filters.py', 'qdrant.py', 'results.py', 'py.typed']
+                'database.py', 'embedders.py', 'errors.py', 'filters.py', 'langchain.py', 'qdrant.py', 'results.py',
+                'py.typed']
   package_files += fs.copyfile(name, kwargs: package_file)
 endforeach
 package_server = []
@@ -40,7 +41,8 @@ endif
 alias_target('python_package', package_lib, package_program, package_module, package_files, package_server)
 # The pages that docstrings mention.
 install_data('../../../docs/changes.md', '../../../docs/embeddings.md', '../../../docs/encryption.md',
-  '../../../docs/filters.md', '../../../docs/import.md',
+  '../../../docs/filters.md', '../../../docs/frameworks.md', '../../../docs/import.md',
   '../../../docs/quantization.md', '../../../docs/reliability.md',
   '../../../docs/requests.md', '../../../docs/rest.md', '../../../docs/search.md', '../../../docs/transactions.md',
+  '../../../docs/url.md',
   install_dir: package_dir / 'docs', install_tag: 'python-runtime')
