@@ -167,11 +167,14 @@ class Client::Channel {
     Response send(const Request& request) {
         if (easy_ == nullptr || multi_ == nullptr) return {base::out_of_memory()};
         // Without the empty header, libcurl would ask the server before it sends a large body.
-        std::vector<curl::List> headers(request.headers.size() + 1, {"expect:", nullptr});
-        for (size_t i = 0; i < request.headers.size(); ++i)
-            headers[i] = {request.headers[i].c_str(), &headers[i + 1]};
+        // Some versions would sign this header, although they do not send it.
+        curl::List no_question = {"expect:", nullptr};
+        curl::List* first = request.signer == nullptr ? &no_question : nullptr;
+        std::vector<curl::List> headers(request.headers.size());
+        for (size_t i = headers.size(); i-- > 0; first = &headers[i])
+            headers[i] = {request.headers[i].c_str(), first};
         Transfer transfer{curl_, easy_, request};
-        int result = transfer.set_options(headers.data());
+        int result = transfer.set_options(first);
         if (result == 0 && curl_.multi_add_handle(multi_, easy_) != 0) result = curl::kOutOfMemory;
         if (result == 0) {
             result = transfer.run(multi_);
