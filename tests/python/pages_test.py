@@ -33,6 +33,7 @@ NOT_HERE = {
     "docs/requests.md": ("json", "tests/unit/core/request/decode/requests_page_test.cc"),
     "docs/server.md": ("sh python json", "operations_test.py and client_test.py in tests/server; JSON is not tested"),
     "docs/transactions.md": ("cpp", "tests/examples/readme_test.py"),
+    "docs/url.md": ("python", "tests/server/url_test.py opens such URLs of its own servers"),
 }
 PROGRAMS = {
     "c": "#include <grape/grape.h>\n#include <stdio.h>\nvoid example(grape_db* db) {{ {{ {} }} }}",
@@ -82,8 +83,9 @@ def send_json(text):
 
 
 def compile_fragment(language, text):
+    includes, body = re.fullmatch(r"((?:#include [^\n]*\n)*)(.*)", text, re.S).groups()
     run("gcc", "-x", language.replace("pp", "++"), "-fsyntax-only", "-Wall", "-Werror", "-I", ROOT + "/capi/include",
-        "-I", ROOT + "/bindings/cpp", "-", text=PROGRAMS[language].format(text))
+        "-I", ROOT + "/bindings/cpp", "-", text=includes + PROGRAMS[language].format(body))
 
 
 @pytest.mark.parametrize("page", ["README.md", "bindings/python/README.md",
