@@ -1,3 +1,5 @@
+//go:build cgo
+
 package grape
 
 // Query says what to search for: a [Vector] or another kind of vector, a [Text], the [PointID] of a

@@ -24,7 +24,8 @@ declare -A uncalled=(
     [MarshalText]="hides a key; key_test.go tests it"
     [Dim]="describes vectors; README.md shows it"
     [Where]="is another form of filters; filters_test.go tests it"
-    [Decode]="needs no database; README.md shows it"
+    [As]="needs no database; typed_test.go tests it"
+    [Decode]="needs no database; typed_test.go tests it"
     [Error]="describes an error; database_test.go tests it"
     [Retryable]="describes a status; database_test.go tests it"
 )
