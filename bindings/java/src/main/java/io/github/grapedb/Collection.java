@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /** A collection of points.
  *
@@ -258,5 +260,10 @@ public final class Collection {
      *  written meanwhile may be included; to see one state of the collection, scroll in a transaction. */
     public Iterable<Point> scroll(Consumer<Options.ScrollPoints> options) {
         return () -> new Scroll(this, options);
+    }
+
+    /** Returns the points of {@link #scroll} as a stream. */
+    public Stream<Point> stream(Consumer<Options.ScrollPoints> options) {
+        return StreamSupport.stream(scroll(options).spliterator(), false);
     }
 }

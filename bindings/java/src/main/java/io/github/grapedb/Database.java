@@ -1,5 +1,6 @@
 package io.github.grapedb;
 
+import java.nio.file.Path;
 import java.nio.file.Paths;
 import java.util.List;
 import java.util.Map;
@@ -202,6 +203,16 @@ public final class Database implements AutoCloseable {
         return new Database(chosen.open(isUrl ? path : Paths.get(path).toString()));
     }
 
+    /** Opens the database in a directory of the default file system, and creates it if necessary. */
+    public static Database open(Path path) {
+        return open(path, o -> {});
+    }
+
+    /** Opens the database in a directory of the default file system. */
+    public static Database open(Path path, Consumer<OpenOptions> options) {
+        return open(path.toFile().getPath(), options);
+    }
+
     /** Creates a database without files. */
     public static Database inMemory() {
         return inMemory(o -> {});
@@ -236,6 +247,11 @@ public final class Database implements AutoCloseable {
     /** Copies the database to a new directory. Other threads can read and write meanwhile. */
     public void backup(String path) {
         backup(path, null, (done, total) -> {});
+    }
+
+    /** Copies the database to a new directory of the default file system. */
+    public void backup(Path path) {
+        backup(path.toFile().getPath());
     }
 
     /** Copies the database to a new directory.

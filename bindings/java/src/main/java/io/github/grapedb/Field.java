@@ -61,14 +61,19 @@ public final class Field {
         return check("range", bounds);
     }
 
-    /** Matches any of the values: strings or integers. */
+    /** Matches any of the values: strings or integers, or one collection of them. */
     public Filter in(Object... values) {
-        return check("match", Map.of("any", Arrays.asList(values)));
+        return check("match", Map.of("any", listOf(values)));
     }
 
     /** Matches values other than these. */
     public Filter notIn(Object... values) {
-        return check("match", Map.of("except", Arrays.asList(values)));
+        return check("match", Map.of("except", listOf(values)));
+    }
+
+    private static List<?> listOf(Object[] values) {
+        boolean isOneCollection = values.length == 1 && values[0] instanceof java.util.Collection;
+        return Arrays.asList(isOneCollection ? ((java.util.Collection<?>) values[0]).toArray() : values);
     }
 
     /** Matches texts that contain all words. */

@@ -1,6 +1,8 @@
 package io.github.grapedb;
 
+import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 
 /** A point of a collection, or a result of a search. */
 public final class Point {
@@ -53,6 +55,21 @@ public final class Point {
         return values;
     }
 
+    /** Returns the payload as a record. Other keys are ignored, and a missing one is null or an empty optional.
+     *  A value that does not fit fails with {@code INVALID}, and the message names it. */
+    public <T> T payload(Class<T> type) {
+        return type.cast(Records.convert(payload(), type, "payload"));
+    }
+
+    /** Returns the components of a record as a payload for a write. */
+    @SuppressWarnings("unchecked")
+    public static Map<String, Object> payloadOf(Object record) {
+        if (record != null && ForeignValues.plain(record) instanceof Map<?, ?> components) {
+            return (Map<String, Object>) components;
+        }
+        throw GrapeException.invalid("payload: expected a record");
+    }
+
     /** Returns the payload as JSON, for example for a library that converts it to an object. */
     public String payloadJson() {
         return payload;
@@ -72,6 +89,26 @@ public final class Point {
      *  multi-vector, or a {@link SparseVector}. The unnamed vector has the name {@code ""}. */
     public Map<String, Object> vectors() {
         return vectors;
+    }
+
+    /** Compares all parts, including the version and the score. */
+    @Override
+    public boolean equals(Object object) {
+        return object instanceof Point other && id.equals(other.id) && version == other.version
+                && Float.compare(score, other.score) == 0 && Objects.equals(orderValue, other.orderValue)
+                && payload.equals(other.payload) && vectors.keySet().equals(other.vectors.keySet())
+                && vectors.keySet().stream().allMatch(name -> Arrays.deepEquals(arrays(name), other.arrays(name)));
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(id, version);
+    }
+
+    private Object[] arrays(String name) {
+        Object vector = vectors.get(name);
+        return vector instanceof SparseVector sparse ? new Object[] {sparse.indices(), sparse.values()}
+                : new Object[] {vector};
     }
 
     @Override

@@ -36,7 +36,7 @@ record Session(Connection connection, long transaction) {
 
     /** Uses a thread of Java, because the threads of the library only execute requests. */
     <T> CompletableFuture<T> readAsync(Function<Connection, T> call) {
-        return CompletableFuture.supplyAsync(() -> read(call));
+        return CompletableFuture.supplyAsync(() -> read(call), Workers.POOL);
     }
 
     <T> CompletableFuture<T> sendAsync(Message request, Function<Object, T> convert) {

@@ -34,7 +34,7 @@ final class Submitted<T> extends CompletableFuture<T> {
             } catch (RuntimeException | Error error) {
                 completeExceptionally(error);
             }
-        });
+        }, Workers.POOL);
     }
 
     /** Ends the request if the program completes the future first, for example with {@code cancel()} or

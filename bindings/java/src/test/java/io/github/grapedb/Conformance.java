@@ -39,6 +39,7 @@ final class Conformance {
             Map.entry("AsyncDatabase.health", "is not a request; DatabaseTest calls it"),
             Map.entry("AsyncDatabase.releaseMemory", "is the same as Database.releaseMemory"),
             Map.entry("Batch.signedVectors", "is vectors() for another type; DatabaseTest calls it"),
+            Map.entry("Collection.stream", "is scroll() as a stream; IdiomsTest calls it"),
             Map.entry("Database.releaseMemory", "changes no reply; DatabaseTest calls it"),
             Map.entry("Database.health", "is not a request; DatabaseTest calls it"),
             Map.entry("Database.registerEmbedder", "takes a function; DatabaseTest calls it"),
