@@ -8,6 +8,7 @@ import layers
 from tree import HEADER_ENDINGS, Problem
 
 LINK = re.compile(r"\]\(([^)#\s]+)")
+CODE = re.compile(r"^```.*?^```$", re.M | re.S)
 # Pages that need no link to them.
 DOORS = ("README.md", "CHANGELOG.md")
 # Folders that other build systems compile.
@@ -73,7 +74,7 @@ def check_headers(tree):
 def check_pages(tree):
     linked = set()
     for path in tree.having(".md"):
-        for target in LINK.findall(tree.text(path)):
+        for target in LINK.findall(CODE.sub("", tree.text(path))):
             joined = os.path.normpath(os.path.join(os.path.dirname(path), target))
             if joined != path:
                 linked.add(joined)
