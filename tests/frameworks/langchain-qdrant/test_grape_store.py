@@ -7,7 +7,7 @@ from langchain_core.embeddings import Embeddings
 from langchain_tests.integration_tests import VectorStoreIntegrationTests
 
 
-class TestVectorStore(VectorStoreIntegrationTests):
+class TestGrapeVectorStore(VectorStoreIntegrationTests):
     @pytest.fixture
     def vectorstore(self):
         with grapedb.open(":memory:") as db:
