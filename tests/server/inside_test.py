@@ -29,22 +29,22 @@ class Options(ctypes.Structure):
 
 class Inside(contextlib.AbstractContextManager):
     def __init__(self, *settings, is_stopping=False):
-        self.library, self.handle = ctypes.CDLL(built("GRAPE_SERVER_LIB")), ctypes.c_void_p()
+        self.native, self.handle = ctypes.CDLL(built("GRAPE_SERVER_LIB")), ctypes.c_void_p()
         self.lines, self.failures = [], []
         texts = [each.encode() for each in ("service.http_port=0", "service.grpc_port=0", *settings)]
         self.options = Options(ctypes.sizeof(Options), 0, (ctypes.c_char_p * (len(texts) + 1))(*texts), None, None,
                                LOG(lambda _, __, line: self.lines.append(line.decode())), ASK(lambda _: is_stopping),
                                FAILURE(lambda _, message: self.failures.append(message.decode())))
-        self.created = self.library.grape_server_create(ctypes.byref(self.options), ctypes.byref(self.handle))
+        self.created = self.native.grape_server_create(ctypes.byref(self.options), ctypes.byref(self.handle))
 
     def __exit__(self, *_):
         self.call("free")
 
     def call(self, name):
-        return getattr(self.library, "grape_server_" + name)(self.handle)
+        return getattr(self.native, "grape_server_" + name)(self.handle)
 
     def text(self, name):
-        getattr(self.library, "grape_server_" + name).restype = ctypes.c_char_p
+        getattr(self.native, "grape_server_" + name).restype = ctypes.c_char_p
         return self.call(name).decode()
 
 
