@@ -31,10 +31,9 @@ class Database:
     of a `with` block, by `close()`, or when it and its collections are no longer used. Acknowledged
     writes are also safe without this.
 
-    After a fork or from a pickle, a database and its collections open it again when they are first used, so
-    they can be passed to `multiprocessing`. Transactions stay with their process, as do databases in memory and
-    those with `shared=False`. A pickle contains no embedders, and is refused if it would contain a key other than
-    "file:PATH".
+    You can pass a database or a collection to `multiprocessing`: after a fork or from a pickle, the first call
+    opens the database again. Transactions stay with their process, as do databases in memory and those with
+    `shared=False`. A pickle contains no embedders. Pickling fails if the database has a key other than "file:PATH".
 
     Messages of the library go to the logger "grapedb" of the module logging.
 
