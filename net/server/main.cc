@@ -32,6 +32,7 @@ Serves the database in DIRECTORY with Qdrant's REST and gRPC APIs, and creates i
   --grpc-port N      the port for gRPC (default: 6334)
   --bootstrap LIST   found a cluster with the nodes at these addresses, such as db1,db2,db3:6335
   --join ADDRESS     join the cluster of the node at this address
+  --lost-nodes IDS   recover a cluster that has lost these nodes for good, such as 2,3
   --peer-port N      the port for other nodes (default: 6335)
   --uri URL          as in Qdrant: this node; founds a cluster, unless --bootstrap has a URL to join
   --snapshot FILE:COLLECTION
@@ -66,6 +67,7 @@ void apply_option(int letter, const char* value, CommandLine& out) {
     if (letter == 'G') set("service.grpc_port=");
     if (letter == 'B') set("cluster.bootstrap=");
     if (letter == 'J') set("cluster.join=");
+    if (letter == 'L') set("cluster.lost_nodes=");
     if (letter == 'U') set("cluster.uri=");
     if (letter == 'R') {
         out.snapshots.append(out.snapshots.empty() ? "storage.restore=" : ",").append(value);
@@ -91,6 +93,7 @@ CommandLine read_command_line(int count, char** words) {
         {"grpc-port", required_argument, nullptr, 'G'},
         {"bootstrap", required_argument, nullptr, 'B'},
         {"join", required_argument, nullptr, 'J'},
+        {"lost-nodes", required_argument, nullptr, 'L'},
         {"peer-port", required_argument, nullptr, 'N'},
         {"uri", required_argument, nullptr, 'U'},
         {"snapshot", required_argument, nullptr, 'R'},

@@ -55,10 +55,10 @@ Status adopt_qdrant_cluster(const std::vector<std::string>& environment, Loaded&
     if (given.peer_address.empty()) given.peer_address = own;
     if (!given.bootstrap.empty() || !given.join.empty()) return {};
     const base::Path directory(given.storage_path);
-    if (base::exists(directory / "GRAPE")) {
+    if (base::exists(directory / "GRAPE") && (own.empty() || given.cluster_token.empty())) {
         out.warnings.emplace_back(
             "cluster.enabled: is ignored, because the directory has the database of a single "
-            "server; move its collections into a cluster by snapshots");
+            "server; with --uri and cluster.token, it becomes the first node");
     } else if (own.empty() && !base::exists(directory / "log/GRAPE")) {
         return Status::make_invalid(
             "cluster.enabled: the first node needs --uri, and the others --bootstrap");

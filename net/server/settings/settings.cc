@@ -59,6 +59,8 @@ const Setting kSettings[] = {
      "the directory for snapshots; default: that of the database with -snapshots"},
     {"storage.encryption_key", Text{&Settings::encryption_key, true},
      "encrypts the database and its snapshots: passphrase:TEXT, file:PATH or pkcs11:..."},
+    {"storage.alt_encryption_key", Text{&Settings::alternative_encryption_key, true},
+     "for a node: a second key that opens data, for the time of a change of keys"},
     {"storage.max_memory_mb", Whole{&Settings::memory_max_mb, 0, 1u << 30},
      "memory of the database and of running requests, at least 16; 0: no limit"},
     {"storage.share", Switch{&Settings::shares},
@@ -156,15 +158,19 @@ const Setting kSettings[] = {
     {"cluster.uri", Text{&Settings::uri},
      "as in Qdrant: the URL of this node; without a node to join, it founds a cluster"},
     {"cluster.bootstrap", Text{&Settings::bootstrap},
-     "for the first start: all founding nodes, with commas between them, or a URL to join"},
+     "all founding nodes, with commas between them, or a URL to join"},
     {"cluster.join", Text{&Settings::join},
-     "for the first start: the address of a node of the cluster to join"},
+     "the address of a node of the cluster to join"},
     {"cluster.token", Text{&Settings::cluster_token, true},
      "the secret of all nodes, with at least 16 characters"},
+    {"cluster.alt_token", Text{&Settings::alternative_token, true},
+     "a second secret that other nodes may have, for the time of a change of tokens"},
+    {"cluster.lost_nodes", Text{&Settings::lost_nodes},
+     "after the loss of a majority: the ids of the nodes that never return, with commas"},
     {"cluster.p2p.host", Text{&Settings::peer_host}, "the address to listen on for other nodes"},
     {"cluster.p2p.port", Whole{&Settings::peer_port, 1, 65535}, "the port for other nodes"},
     {"cluster.p2p.address", Text{&Settings::peer_address},
-     "with cluster.join: where others reach this node; default: where it connects from"},
+     "where others reach this node; default: as in cluster.bootstrap, or where it joins from"},
     {"cluster.zone", Text{&Settings::zone},
      "such as a rack; the replicas of a shard avoid sharing one"},
     {"cluster.gateway", Switch{&Settings::is_gateway},
@@ -415,7 +421,8 @@ enum class Verdict : uint8_t { use, ignore, refuse };
 // other machines can connect and a real key exists. A start never fails for it; a reload can.
 Verdict verdict_on(std::string Settings::*secret, const Settings& given, const Settings* running) {
     if (secret == &Settings::encryption_key || secret == &Settings::embedder_key ||
-        secret == &Settings::cluster_token)
+        secret == &Settings::alternative_encryption_key || secret == &Settings::cluster_token ||
+        secret == &Settings::alternative_token)
         return Verdict::use;
     // A reload does not change the address, and never makes a variable a key.
     const bool is_closed = is_loopback(running != nullptr ? running->host : given.host) ||

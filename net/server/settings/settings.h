@@ -35,7 +35,7 @@ struct Settings {
     std::string dashboard_path;
     bool recover_from_urls = false;
 
-    std::string encryption_key;
+    std::string encryption_key, alternative_encryption_key;
     std::string api_key, alternative_key, read_only_key;
     std::vector<std::string> tagged_secrets;  // those that had a tag in YAML, such as `!env`
     bool accept_tokens = false;
@@ -44,7 +44,7 @@ struct Settings {
     std::string tls_authorities = "./tls/cacert.pem";
     uint64_t tls_reload_s = 3600;
 
-    std::string bootstrap, join, cluster_token, zone;
+    std::string bootstrap, join, cluster_token, alternative_token, lost_nodes, zone;
     bool is_gateway = false;
     // In Qdrant's terms. load() translates them to the other members.
     bool is_cluster = false;
