@@ -95,6 +95,11 @@ base::Status Database::commit_nothing() {
     return impl_->commit_nothing();
 }
 
+base::Result<reply::WriteReply> Database::write_version(const request::Request& batch,
+                                                        uint64_t previous_hash) {
+    return impl_->write_version(batch, previous_hash);
+}
+
 base::Status Database::sync() {
     return impl_->sync();
 }

@@ -129,6 +129,10 @@ class Database {
     void release_commit(uint64_t commit);
     // Uses up the number of one commit, and changes nothing else.
     base::Status commit_nothing();
+    // Runs an internal BatchUpdate, whose `collection` gets a new version even if no point changes.
+    // The history hash of that version follows `previous_hash`, and not the last one.
+    base::Result<reply::WriteReply> write_version(const request::Request& batch,
+                                                  uint64_t previous_hash);
     // For a write that the caller refuses itself. Returns `refused`, unless an earlier write had
     // the same idempotency key.
     base::Result<reply::Reply> repeat_or_refuse(const base::Status& refused,

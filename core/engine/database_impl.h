@@ -56,6 +56,8 @@ class DatabaseImpl {
     base::Result<uint64_t> keep_commit();
     void release_commit(uint64_t commit);
     base::Status commit_nothing();
+    base::Result<reply::WriteReply> write_version(const request::Request& batch,
+                                                  uint64_t previous_hash);
     base::Status sync();
     base::Status check_allowed(const request::Request& request);
     base::Status close();
@@ -102,9 +104,11 @@ class DatabaseImpl {
     };
     base::Result<CheckedPoints> check_points(const std::vector<write::OperationRef>& operations,
                                              bool batch) const;
-    base::Result<reply::WriteReply> write_points(const std::vector<write::OperationRef>& operations,
-                                                 bool batch, const request::WriteOptions& options,
-                                                 index::StopToken stop = {}, uint64_t wall_ms = 0);
+    // `prepare` may be empty, and runs before the operations.
+    base::Result<reply::WriteReply> write_points(
+        const std::vector<write::OperationRef>& operations, bool batch,
+        const request::WriteOptions& options, index::StopToken stop = {}, uint64_t wall_ms = 0,
+        const std::function<base::Status(commit::StagedCommit&)>& prepare = {});
     base::Result<reply::WriteReply> write_catalogue(const request::RequestBody& body,
                                                     const request::WriteOptions& options,
                                                     index::StopToken stop = {});

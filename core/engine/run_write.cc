@@ -155,7 +155,8 @@ Result<DatabaseImpl::CheckedPoints> DatabaseImpl::check_points(
 
 Result<reply::WriteReply> DatabaseImpl::write_points(
     const std::vector<write::OperationRef>& operations, bool batch,
-    const request::WriteOptions& options, index::StopToken stop, uint64_t wall_ms) {
+    const request::WriteOptions& options, index::StopToken stop, uint64_t wall_ms,
+    const std::function<Status(commit::StagedCommit&)>& prepare) {
     // The snapshot is released before the commit: the commit may wait for garbage collection, which
     // cannot delete anything that a snapshot still uses.
     const Result<CheckedPoints> checked = check_points(operations, batch);
@@ -166,6 +167,7 @@ Result<reply::WriteReply> DatabaseImpl::write_points(
     std::map<size_t, uint64_t> filter_reads;  // by operation
     change.apply = [&](commit::StagedCommit& staged) -> Status {
         staged.set_time(wall_ms);
+        if (prepare) GRAPE_TRY(prepare(staged));
         for (size_t i = 0; i < operations.size(); ++i) {
             GRAPE_TRY(write::apply_operation(staged, operations[i], write::operation_path(batch, i),
                                              checked->collections[i].get()));
@@ -188,6 +190,21 @@ Result<reply::WriteReply> DatabaseImpl::write_points(
         if (i == 0 || each != checked->collections[i - 1]) encode_written(services_, *each);
     }
     return reply;
+}
+
+Result<reply::WriteReply> DatabaseImpl::write_version(const request::Request& batch,
+                                                      uint64_t previous_hash) {
+    const RunningCalls::Call call(calls_, CallKind::write);
+    GRAPE_TRY(call.status());
+    const auto prepare = [&](commit::StagedCommit& staged) -> Status {
+        GRAPE_ASSIGN(const snapshot::CollectionState* found,
+                     staged.find(std::get<request::BatchUpdate>(batch.body).collection));
+        GRAPE_ASSIGN(commit::StagedShard * shard, staged.shard(*found));
+        shard->previous_hash = previous_hash;
+        return {};
+    };
+    return write_points(point_operations(batch.body), true, batch.write, {}, batch.wall_ms,
+                        prepare);
 }
 
 Result<reply::WriteReply> DatabaseImpl::write_catalogue(const request::RequestBody& body,

@@ -20,6 +20,17 @@ using base::Status;
 
 namespace {
 
+std::shared_ptr<const snapshot::ShardState> part_of(
+    const snapshot::ShardState& whole, const std::function<bool(const payload::PointId&)>& keeps) {
+    auto part = std::make_shared<snapshot::ShardState>(whole);
+    part->row_sets.clear();
+    const uint64_t writer = base::next_writer();
+    for (uint32_t row = 0; row < whole.rows.high(); ++row) {
+        if (whole.rows.alive(row) && !keeps(whole.rows.id(row))) part->remove(row, writer);
+    }
+    return part;
+}
+
 class Backup {
   public:
     Backup(const snapshot::Services& source, std::shared_ptr<const snapshot::Snapshot> snapshot,
@@ -99,6 +110,7 @@ Status Backup::choose_collections() {
     Status outcome;
     const auto choose = [&](const snapshot::CollectionState& state) -> Status {
         GRAPE_ASSIGN(std::shared_ptr<const snapshot::ShardState> shard, state.shard->get());
+        if (options_.keeps) shard = part_of(*shard, options_.keeps);
         points_ += shard->rows.live();
         chosen_.push_back({state.collection, std::move(shard)});
         return {};

@@ -11,6 +11,10 @@
 
 #include "core/base/file.h"
 
+namespace grape::payload {
+class PointId;
+}
+
 namespace grape::engine::snapshot {
 struct Services;
 class Snapshot;
@@ -29,6 +33,9 @@ struct BackupOptions {
     std::string key = {};
     std::optional<uint64_t> commit = std::nullopt;  // of Database::keep_commit(); missing: the last
     bool has_reserve = false;  // gives the copy room for a full disk; not for temporary copies
+    // Unless this is empty, the copy has only the points for which it returns true. They keep
+    // their versions. The collections must have no change feed.
+    std::function<bool(const payload::PointId&)> keeps = {};
 };
 
 // After an error, nothing is left at `options.path`.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "core/engine/backup/batch_writer.h"
 #include "core/engine/commit/segment_records.h"
@@ -18,7 +19,7 @@ using storage::Tree;
 
 namespace {
 
-constexpr uint64_t kPointsPerReport = 1000;
+constexpr uint64_t kPointsPerReport = 1000, kBytesPerReport = 16u << 20;
 
 class Copier {
   public:
@@ -147,7 +148,7 @@ Status Copier::copy_point(std::string_view key, storage::PointKey point, std::st
 }
 
 Status Copier::copy_points() {
-    uint64_t found = 0;
+    uint64_t found = 0, reported = 0, bytes = 0;
     const auto copy = [&](std::string_view key, std::string_view value) -> Status {
         const auto point = storage::parse_point_key(key);
         if (!point) return Status::make_corrupt("store: malformed point key");
@@ -155,10 +156,13 @@ Status Copier::copy_points() {
             return {};
         }
         GRAPE_TRY(copy_point(key, *point, value));
-        return ++found % kPointsPerReport == 0 ? copy_.on_points(kPointsPerReport) : Status();
+        bytes += value.size();
+        if (++found < reported + kPointsPerReport && bytes < kBytesPerReport) return {};
+        bytes = 0;
+        return copy_.on_points(found - std::exchange(reported, found));
     };
     GRAPE_TRY(storage::scan(*copy_.from.store, storage::shard_prefix(Tree::points, shard_), copy));
-    GRAPE_TRY(copy_.on_points(found % kPointsPerReport));
+    GRAPE_TRY(copy_.on_points(found - reported));
     return check_count("points", found);
 }
 

@@ -122,11 +122,7 @@ void StagedCommit::remove(StagedShard& shard, uint32_t row) {
     shard.unwritten.forget(row);
     shard.removed.push_back(state.rows.id(row));
     private_bytes_ += kRowChangeBytes;
-    for (uint32_t vector = 0; vector < state.vectors.size(); ++vector) {
-        state.mark_deleted(vector, state.rows.location(row, vector), writer_);
-    }
-    state.payloads.note_dead(row, state.rows.payload_version(row));
-    state.rows.remove(row, writer_);
+    state.remove(row, writer_);
     shard.change.deleted.push_back(row);
 }
 
@@ -368,6 +364,7 @@ void StagedCommit::create_version(StagedShard& shard, ChangeHash& hash) {
         hash.add_payload(id, checksum);
     }
     if (state.version.number == state.checkpoint) state.unflushed_since = commit_;
+    if (shard.previous_hash) state.version.history_hash = *shard.previous_hash;
     state.version = hash.next(state.version);
     shard.change.version = state.version;
 }
@@ -380,7 +377,7 @@ Status StagedCommit::seal() {
         ChangeHash hash;
         GRAPE_TRY(seal_vectors(shard, hash));
         GRAPE_TRY(index_payloads(shard));
-        if (shard.change.rows() != 0 || shard.deleted_vector) {
+        if (shard.change.rows() != 0 || shard.deleted_vector || shard.previous_hash) {
             GRAPE_DCHECK(is_commit_);
             create_version(shard, hash);
             record_.changes.push_back(shard.change);

@@ -22,6 +22,8 @@ struct StagedShard {
     // Whether seal() has to store the record of `collection`. It does so in the last batch, because
     // recovery does not undo this change if a large commit was not completed.
     bool has_new_record = false;
+    // If this is set, the commit creates a version in any case, which follows this hash.
+    std::optional<uint64_t> previous_hash;
     StagedPayloads unwritten;
     // How many of the inserted, put and deleted rows in `change` prepare_reads() has seen.
     std::array<size_t, 3> prepared_rows = {};

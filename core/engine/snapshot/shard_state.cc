@@ -85,6 +85,13 @@ std::pair<Location, uint8_t*> ShardState::append_vector(const Collection& collec
     return {location, memory->put(location.position, entry.row, entry.version, size_bytes)};
 }
 
+void ShardState::remove(uint32_t row, uint64_t writer) {
+    for (uint32_t vector = 0; vector < vectors.size(); ++vector)
+        mark_deleted(vector, rows.location(row, vector), writer);
+    payloads.note_dead(row, rows.payload_version(row));
+    rows.remove(row, writer);
+}
+
 void ShardState::mark_deleted(uint32_t vector, Location location, uint64_t writer) {
     if (location.none()) return;
     index::SegmentView* segment = vectors[vector].find(location.segment);

@@ -98,6 +98,8 @@ struct ShardState {
                                                 index::VectorEntry entry, uint32_t size_bytes);
     // Marks the vector at a location as deleted, in its segment and in the indexes.
     void mark_deleted(uint32_t vector, Location location, uint64_t writer);
+    // Deletes a point with its vectors and payload.
+    void remove(uint32_t row, uint64_t writer);
     index::upkeep::State index_state(const Collection& collection, uint32_t vector) const {
         return {collection.index_settings(vector), &vectors[vector], rows.high(), version.number,
                 checkpoint};
