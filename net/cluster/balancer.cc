@@ -25,6 +25,7 @@ class Balancer {
     std::optional<Command> resize_metadata() const;
     std::optional<Command> remove_node() const;
     std::optional<Command> resize() const;
+    std::optional<Command> arbitrate() const;
     std::optional<Command> spread() const;
     std::optional<Command> relieve() const;
     std::optional<Command> even_out() const;
@@ -32,7 +33,7 @@ class Balancer {
   private:
     struct Load {
         uint64_t bytes = 0;  // of the planned replicas
-        size_t moves = 0;
+        size_t moves = 0, arbiters = 0;
         bool takes_replicas = false, is_avoided = false;
     };
 
@@ -46,6 +47,8 @@ class Balancer {
                        const std::function<bool(NodeId)>& suits = {}) const;
     // Returns with how many of the shard's nodes, except `from`, this one shares its zone.
     size_t crowding(const Shard& shard, NodeId from, NodeId node) const;
+    // Returns 0 if no other node can vote for the shard.
+    NodeId best_arbiter(const Shard& shard, bool only_gateways) const;
     std::optional<Command> relieve_node(NodeId from) const;
     bool has_rested(NodeId node) const;
 
@@ -67,9 +70,14 @@ Balancer::Balancer(const View& view, const BalanceOptions& options)
     for (const auto& [id, node] : catalogue_.nodes) loads_[id];
     for (const auto& [group, shard] : catalogue_.shards) {
         if (group == kMetadataGroup) continue;
-        // A staged shard soon takes the place of another one, so nothing should move for it.
-        const uint64_t weight = is_staged(shard.collection) ? 0 : weight_of(group);
+        // These shards soon take the place of others, so nothing should move for them.
+        const bool is_passing = is_staged(shard.collection) || !shard.is_listed();
+        const uint64_t weight = is_passing ? 0 : weight_of(group);
         for (const NodeId node : nodes_of(shard.hosts)) {
+            if (node == node_of(shard.arbiter)) {
+                ++loads_[node].arbiters;
+                continue;
+            }
             const bool is_wanted = replica_on(shard.wanted, node) != 0;
             if (is_wanted) loads_[node].bytes += weight;
             if (!is_wanted || replica_on(shard.settled, node) == 0) ++loads_[node].moves;
@@ -121,6 +129,29 @@ NodeId Balancer::best_target(const Shard& shard, NodeId from,
     return std::get<3>(best);
 }
 
+NodeId Balancer::best_arbiter(const Shard& shard, bool only_gateways) const {
+    std::tuple<size_t, size_t, NodeId> best = {SIZE_MAX, 0, 0};
+    for (const auto& [node, load] : loads_) {
+        if (catalogue_.format < 5 || is_leaving(node) || !view_.is_alive(node) ||
+            replica_on(shard.wanted, node) != 0 ||
+            (only_gateways && !catalogue_.nodes.at(node).is_gateway))
+            continue;
+        best = std::min(best, {crowding(shard, 0, node), load.arbiters, node});
+    }
+    return std::get<2>(best);
+}
+
+std::optional<Command> Balancer::arbitrate() const {
+    for (const auto& [group, shard] : catalogue_.shards) {
+        if (group == kMetadataGroup || shard.wanted.size() != 2 || shard.arbiter != 0 ||
+            !can_move(group, shard))
+            continue;
+        if (const NodeId node = best_arbiter(shard, false); node != 0)
+            return PlaceArbiter{group, shard.epoch, node};
+    }
+    return std::nullopt;
+}
+
 std::optional<Command> Balancer::take_back() const {
     for (const auto& [group, shard] : catalogue_.shards) {
         for (const NodeId node : nodes_of(shard.wanted)) {
@@ -135,6 +166,9 @@ std::optional<Command> Balancer::replace() const {
     for (const auto& [group, shard] : catalogue_.shards) {
         // A plan with a dead voter may never settle, so it is changed too.
         if (view_.leader_of(group) == nullptr || shard.is_splitting()) continue;
+        const NodeId arbiter = shard.drops_arbiter ? 0 : node_of(shard.arbiter);
+        if (arbiter != 0 && (is_dead(arbiter) || (is_leaving(arbiter) && !shard.is_moving)))
+            return PlaceArbiter{group, shard.epoch, 0};
         for (const NodeId node : nodes_of(shard.wanted)) {
             const bool must_go = is_leaving(node) || catalogue_.nodes.at(node).is_gateway;
             if (!is_dead(node) && (!must_go || shard.is_moving)) continue;
@@ -146,7 +180,8 @@ std::optional<Command> Balancer::replace() const {
     return std::nullopt;
 }
 
-// A cluster that was founded by one node gets more voters. One that shrinks loses some.
+// A cluster that was founded by one node gets more voters, the third one also on a gateway. One
+// that shrinks loses some.
 std::optional<Command> Balancer::resize_metadata() const {
     const Shard& shard = catalogue_.shards.at(kMetadataGroup);
     if (!can_move(kMetadataGroup, shard)) return std::nullopt;
@@ -154,9 +189,10 @@ std::optional<Command> Balancer::resize_metadata() const {
         static_cast<size_t>(std::ranges::count_if(catalogue_.nodes, [](const auto& each) {
             return !each.second.is_leaving && !each.second.is_gateway;
         }));
-    if (shard.wanted.size() < kMetadataVotersMin && staying >= kMetadataVotersMin) {
-        if (const NodeId to = best_target(shard, 0); to != 0)
-            return moved(kMetadataGroup, shard, 0, to);
+    const NodeId gateway = staying + 1 == kMetadataVotersMin ? best_arbiter(shard, true) : 0;
+    if (shard.wanted.size() < kMetadataVotersMin && (staying >= kMetadataVotersMin || gateway)) {
+        if (const NodeId to = best_target(shard, 0); to != 0 || shard.wanted.size() == staying)
+            return moved(kMetadataGroup, shard, 0, to != 0 ? to : gateway);
     }
     for (const NodeId node : nodes_of(shard.wanted)) {
         if (is_leaving(node) && staying < shard.wanted.size())
@@ -277,8 +313,8 @@ std::optional<Command> Balancer::even_out() const {
 std::optional<Command> next_move(const View& view, const BalanceOptions& options) {
     const Balancer balancer(view, options);
     for (const auto step : {&Balancer::take_back, &Balancer::replace, &Balancer::resize_metadata,
-                            &Balancer::remove_node, &Balancer::resize, &Balancer::spread,
-                            &Balancer::relieve, &Balancer::even_out}) {
+                            &Balancer::remove_node, &Balancer::resize, &Balancer::arbitrate,
+                            &Balancer::spread, &Balancer::relieve, &Balancer::even_out}) {
         if (std::optional<Command> command = (balancer.*step)()) return command;
     }
     return std::nullopt;

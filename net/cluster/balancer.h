@@ -1,7 +1,8 @@
 // Decides which replica should move next. In this order, it takes back moves to dead nodes,
 // replaces the replicas on leaving and dead nodes, removes empty leaving nodes, gives shards their
-// number of replicas, spreads them over the zones, relieves overloaded nodes, and moves replicas
-// from full nodes to empty ones. Only the leader of the metadata group asks it.
+// number of replicas and their arbiters, spreads replicas over the zones, relieves overloaded
+// nodes, and moves replicas from full nodes to empty ones. Only the leader of the metadata group
+// asks it.
 // Thread-safe: a pure function.
 #pragma once
 

@@ -27,6 +27,9 @@ bool has_valid_replicas(const Catalogue& catalogue, const Shard& shard) {
             if (each == 0 || replica_on(shard.hosts, node_of(each)) != each) return false;
         }
     }
+    if (shard.arbiter != 0 && (std::ranges::count(shard.hosts, shard.arbiter) == 0 ||
+                               std::ranges::count(shard.wanted, shard.arbiter) != 0))
+        return false;
     return std::ranges::all_of(
         shard.hosts, [&](ReplicaId each) { return catalogue.nodes.contains(node_of(each)); });
 }
@@ -99,14 +102,19 @@ bool Catalogue::is_consistent() const {
             const Shard* shard = find_shard(each);
             if (shard == nullptr || shard->collection != name || !used.insert(each).second)
                 return false;
-            if (shard->parent != 0) return false;
-            if (shard->child == 0) continue;
-            const Shard* child = find_shard(shard->child);
-            if (child == nullptr || child->parent != each || child->collection != name)
-                return false;
-            used.insert(shard->child);
+            if (!shard->is_listed() || (shard->heir != 0 && shard->child == 0)) return false;
+            for (const GroupId group : {shard->child, shard->heir}) {
+                if (group == 0) continue;
+                const Shard* child = find_shard(group);
+                if (child == nullptr || child->parent != each || child->collection != name ||
+                    !used.insert(group).second)
+                    return false;
+            }
         }
         if (!has_all_slots(*this, collection)) return false;
+    }
+    for (const auto& [group, shard] : shards) {
+        if (shard.is_retired && collections.contains(shard.collection)) used.insert(group);
     }
     const auto is_valid = [this](const auto& each) {
         return has_valid_replicas(*this, each.second);
@@ -152,12 +160,24 @@ base::Result<GroupId> Catalogue::group_of(const std::string& name, uint64_t shar
     return base::Status::make_not_found("shard_id: there is no shard ", shard_id);
 }
 
+std::string Catalogue::name_of(GroupId group) const {
+    const Shard* shard = find_shard(group);
+    if (shard == nullptr || group == kMetadataGroup) return "the catalogue";
+    const auto numbered = numbered_shards(shard->collection);
+    for (const auto& [id, each] : numbered.ok() ? *numbered : std::map<uint64_t, GroupId>()) {
+        if (each == group) return base::cat("shard ", id, " of '", shard->collection, "'");
+    }
+    return base::cat("a shard of '", shard->collection, "'");
+}
+
 const Shard* Catalogue::find_shard(GroupId group) const {
     const auto found = shards.find(group);
     return found == shards.end() ? nullptr : &found->second;
 }
 
 uint32_t Catalogue::end_slot(const Shard& shard) const {
+    if (shard.parent != 0 && shards.at(shard.parent).first_slot == shard.first_slot)
+        return shards.at(shards.at(shard.parent).child).first_slot;
     uint32_t end = kSlots;
     for (const GroupId each : collections.at(shard.collection).shards) {
         const Shard& other = shards.at(each);

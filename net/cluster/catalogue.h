@@ -3,6 +3,7 @@
 // These structs are stored: see codec.h. Not thread-safe: plain values.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <string>
 #include <vector>
@@ -27,6 +28,9 @@ inline constexpr uint64_t kNodeIdEnd = 1'000'000;
 
 inline NodeId node_of(ReplicaId replica) {
     return replica % kNodeIdEnd;
+}
+inline bool has(const Replicas& replicas, ReplicaId id) {
+    return std::ranges::find(replicas, id) != replicas.end();
 }
 // Returns 0 if none of the replicas is on this node.
 ReplicaId replica_on(const Replicas& replicas, NodeId node);
@@ -67,9 +71,29 @@ struct Shard {
     GroupId parent = 0;        // unless 0, it is being split off, and not in its collection yet
     uint64_t fork_index = 0;   // its log begins after this entry of its parent
     bool is_unwanted = false;  // the split should be taken back
-    std::vector<GroupId> predecessors = {};  // the shards that restores have replaced by this one
+    std::vector<GroupId> predecessors = {};  // the shards that it has replaced
+    GroupId heir = 0;         // gets the slots that `child` does not; 0: this shard keeps them
+    bool is_retired = false;  // a split has replaced it, and it only answers late calls
+    uint32_t root_first_slot = 0, root_end_slot = 0;  // before its first split; 0: not known
+    // A host that votes and keeps the log, but has no data. It is not in `wanted` or `settled`.
+    ReplicaId arbiter = 0;
+    bool drops_arbiter = false;  // the plan has no arbiter
+    // After the loss of a majority, this replica has continued alone in this term (revival.h).
+    ReplicaId reviver = 0;
+    uint64_t revived_term = 0;
 
-    bool is_splitting() const { return child != 0 || parent != 0; }
+    bool is_splitting() const { return child != 0 || !is_listed(); }
+    // Returns whether it is one of the shards of its collection.
+    bool is_listed() const { return parent == 0 && !is_retired; }
+    // Returns these replicas and the planned arbiter.
+    Replicas with_arbiter(Replicas replicas) const {
+        if (arbiter != 0 && !drops_arbiter) replicas.push_back(arbiter);
+        return replicas;
+    }
+    // Returns the replica with data on this node, or 0.
+    ReplicaId data_on(NodeId node) const {
+        return node == node_of(arbiter) ? 0 : replica_on(hosts, node);
+    }
     // Returns the number of voters that was asked for.
     size_t factor() const { return replicas != 0 ? replicas : wanted.size(); }
     // Returns whether its nodes should have replicas by now.
@@ -145,6 +169,8 @@ struct Catalogue {
     // Returns the shards that clients see, by `shard_id`.
     base::Result<std::map<uint64_t, GroupId>> numbered_shards(const std::string& name) const;
     base::Result<GroupId> group_of(const std::string& name, uint64_t shard_id) const;
+    // Returns words for messages, such as "shard 2 of 'books'".
+    std::string name_of(GroupId group) const;
     // Returns null if there is no such group.
     const Shard* find_shard(GroupId group) const;
     // Returns the slot after the last one of a shard, while it is not split further.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "net/cluster/codec.h"
 #include "net/cluster/placement.h"
@@ -40,6 +41,8 @@ void plan(Catalogue& catalogue, GroupId group, const std::vector<NodeId>& voters
     shard.wanted.clear();
     shard.standbys.clear();
     for (const NodeId node : voters) shard.wanted.push_back(replica_for(node));
+    if (std::ranges::count(shard.wanted, shard.arbiter) != 0) shard.arbiter = 0;  // it gets data
+    shard.drops_arbiter = shard.arbiter != 0 && (shard.drops_arbiter || voters.size() != 2);
     if (group == kMetadataGroup) {
         for (const auto& [node, record] : catalogue.nodes) {
             if (replica_on(shard.wanted, node) == 0) shard.standbys.push_back(replica_for(node));
@@ -182,10 +185,33 @@ Status run(Catalogue& catalogue, const PlaceShard& command) {
     return {};
 }
 
+Status run(Catalogue& catalogue, const PlaceArbiter& command) {
+    GRAPE_TRY(check_epoch(catalogue, command.group, command.epoch));
+    Shard& shard = catalogue.shards[command.group];
+    if (command.group == kMetadataGroup || shard.is_splitting() ||
+        (shard.arbiter == 0) == (command.node == 0) || replica_on(shard.hosts, command.node) != 0)
+        return Status::make_conflict("shard_id: the shard cannot change its arbiter");
+    shard.drops_arbiter = command.node == 0;
+    if (command.node != 0) {
+        GRAPE_TRY(check_node(catalogue, command.node));
+        shard.arbiter = shard.hosts.emplace_back(catalogue.new_replica(command.node));
+    }
+    plan(catalogue, command.group, nodes_of(shard.wanted));
+    return {};
+}
+
+Status run(Catalogue& catalogue, const MoveNode& command) {
+    GRAPE_TRY(check_node(catalogue, command.node));
+    catalogue.nodes[command.node].address = command.address;
+    return {};
+}
+
 Status run(Catalogue& catalogue, const SettleShard& command) {
     GRAPE_TRY(check_epoch(catalogue, command.group, command.epoch));
     Shard& shard = catalogue.shards[command.group];
-    shard.hosts = shard.settled = shard.wanted;
+    shard.settled = shard.wanted;
+    shard.hosts = shard.with_arbiter(shard.wanted);
+    if (std::exchange(shard.drops_arbiter, false)) shard.arbiter = 0;
     shard.hosts.insert(shard.hosts.end(), shard.standbys.begin(), shard.standbys.end());
     shard.is_moving = false;
     return {};
@@ -262,8 +288,12 @@ Status needs_upgrade() {
 Status check_identity(const Catalogue& catalogue, const std::string& name, GroupId first_shard) {
     if (first_shard == 0) return {};
     const auto found = catalogue.collections.find(name);
-    if (found != catalogue.collections.end() && found->second.shards.front() == first_shard)
-        return {};
+    if (found != catalogue.collections.end()) {
+        const GroupId first = found->second.shards.front();
+        if (first == first_shard ||
+            std::ranges::count(catalogue.shards.at(first).predecessors, first_shard) != 0)
+            return {};
+    }
     return Status::make_not_found("collection_name: '", name, "' was deleted during the request");
 }
 

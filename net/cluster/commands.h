@@ -101,7 +101,7 @@ struct RemoveShardKey {
     std::string name, key;
 };
 
-// Plans a shard for the upper half of the slots, on the same nodes (splitter.h).
+// Plans a shard for each half of the slots, on the same nodes (splitter.h).
 struct SplitShard {
     GroupId group = 0;
     uint64_t node_replicas_max = UINT64_MAX;
@@ -110,9 +110,9 @@ struct SplitShard {
 // Records a step of the split that makes the shard `child`.
 struct AdvanceSplit {
     // The values are part of the format.
-    enum class Step : uint8_t { forked, unwanted, taken_back, finished };
+    enum class Step : uint8_t { forked, unwanted, taken_back, finished, forgotten };
 
-    GroupId child = 0;
+    GroupId child = 0;  // for `forgotten`, the retired shard
     Step step = Step::forked;
     uint64_t fork_index = 0;
 };
@@ -148,11 +148,23 @@ struct FinishRestore {
     uint64_t splits = 0;               // of that shard when the restore began
 };
 
+// Adds an arbiter, or with the node 0 removes it. Checks the epoch like PlaceShard.
+struct PlaceArbiter {
+    GroupId group = 0;
+    uint64_t epoch = 0;
+    NodeId node = 0;
+};
+
+struct MoveNode {
+    NodeId node = 0;
+    std::string address;
+};
+
 using Command =
     std::variant<AddNode, DrainNode, RemoveNode, AddCollection, RemoveCollection, MarkStrict,
                  ChangeAliases, PlaceShard, SettleShard, RaiseFormat, DescribeNode, SetReplicas,
                  AddShardKey, RemoveShardKey, SplitShard, AdvanceSplit, AdvanceKey, KeyedCommand,
-                 SetTask, EndTask, FinishRestore>;
+                 SetTask, EndTask, FinishRestore, PlaceArbiter, MoveNode>;
 
 template <>
 inline constexpr size_t kSizeInFormat0<Command> = 9;
@@ -163,7 +175,7 @@ inline constexpr size_t kSizeInFormat0<AddCollection> = AddCollection::first_lat
 
 template <>
 struct Form<AdvanceSplit::Step> {
-    static constexpr auto first = AdvanceSplit::Step::forked, last = AdvanceSplit::Step::finished;
+    static constexpr auto first = AdvanceSplit::Step::forked, last = AdvanceSplit::Step::forgotten;
 };
 
 template <>
@@ -179,7 +191,8 @@ base::Status needs_upgrade();
 // Changes nothing if it returns an error.
 base::Status apply(Catalogue& catalogue, const Command& command);
 
-// Returns Code::not_found unless `name` is the collection with this first shard, or that is 0.
+// Returns Code::not_found unless `name` is the collection that has or had this first shard, or
+// that is 0.
 base::Status check_identity(const Catalogue& catalogue, const std::string& name,
                             GroupId first_shard);
 // Returns whether RemoveNode would succeed.

@@ -69,7 +69,8 @@ struct Job {
         // Replaces the data by that on `node`, even if that is older. Ends with Synced, whose index
         // is 0 if the data has stayed.
         renew,
-        read,  // runs `request`; ends with Answered
+        read,    // runs `request`; ends with Answered
+        cancel,  // makes the read of `call` end soon
     };
 
     Kind kind = Kind::apply;
@@ -106,6 +107,7 @@ struct Applied {
     ReplicaKey replica;
     uint64_t first_index = 0;
     std::vector<raft::Data> results;  // null for an entry that was skipped or has no command
+    bool is_frozen = false;           // a split makes the data refuse the next write
 };
 
 struct Synced {
@@ -135,6 +137,23 @@ struct Stalled {
     bool is_stalled = false;
 };
 
+// The host sends this for a replica that is being split, when the state of its halves changes.
+struct Halved {
+    ReplicaKey replica;
+    GroupId child = 0;  // of the split, if both halves follow the replica closely; otherwise 0
+    bool has_failed = false;
+};
+
+// Ends a read with Code::cancelled, also at its replicas. Does nothing if the call has ended.
+struct Cancel {
+    CallId call = 0;
+};
+
+// The catalogue of another node, which may be newer.
+struct Learned {
+    raft::Data catalogue = nullptr;
+};
+
 // Asks for the log to be compacted up to `index`, however short it is. That can take several steps,
 // so the host repeats this until the entries are gone.
 struct Forget {
@@ -152,6 +171,6 @@ struct Used {
 struct Stop {};
 
 using Event = std::variant<Tick, Received, Call, Stored, Applied, Synced, Answered, Measured,
-                           Stalled, Forget, Used, Stop>;
+                           Stalled, Halved, Cancel, Learned, Forget, Used, Stop>;
 
 }  // namespace grape::net::cluster

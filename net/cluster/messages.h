@@ -20,6 +20,7 @@ enum class Level : uint8_t {
     session,       // a read uses a state that includes a given index
     linearizable,  // a read uses a state that includes all acknowledged writes
     logged,        // only asks for the last index in the log of a replica (witnesses.h)
+    cancelled,     // only ends the read with the same call; there is no answer
 };
 
 inline bool is_write(Level level) {
@@ -32,6 +33,12 @@ struct GroupMessage {
     raft::Data catalogue = nullptr;  // with `install` in the metadata group
 };
 
+// For a message between two nodes that reach each other only through a third one.
+struct Detour {
+    NodeId origin = 0;  // set on the way from the third node
+    NodeId target = 0;  // set on the way to it
+};
+
 // Asks a replica to run a call. A call may have several attempts, but a write is applied once.
 struct Attempt {
     GroupId group = 0;
@@ -41,6 +48,7 @@ struct Attempt {
     // Level::session, the index that the state must include.
     uint64_t index = 0;
     raft::Data request = nullptr;  // a read without one only waits for its level
+    Detour detour = {};
 };
 
 struct Answer {
@@ -59,6 +67,7 @@ struct Answer {
     NodeId leader = 0;  // 0: not known
     uint64_t index = 0;
     raft::Data result = nullptr;
+    Detour detour = {};
 };
 
 // The size and content of a replica after the entry with `index`.
@@ -78,6 +87,10 @@ struct ReplicaReport {
     bool is_quiet = false;    // see sleep.h
     uint64_t busy_us = 0;     // the time of its reads and writes in a second
     bool is_faulty = false;   // see Replica::distrust()
+    // For a split (splitter.h): its child, if the replica has both halves, and whether it has
+    // failed to make them.
+    GroupId halved_for = 0;
+    bool cannot_halve = false;
 
     bool operator==(const ReplicaReport&) const = default;
 };
@@ -96,9 +109,10 @@ struct Report {
     std::vector<ReplicaReport> replicas;  // sorted by group
     uint64_t format = 0;                  // the newest that the node can read
     Usage usage = {};
-    bool is_unheard = false;   // the receiver's messages do not arrive at the sender
-    bool is_stopping = false;  // it hands its leaderships over
-    bool has_stopped = false;  // this is its last report
+    bool is_unheard = false;          // the receiver's messages do not arrive at the sender
+    bool is_stopping = false;         // it hands its leaderships over
+    bool has_stopped = false;         // this is its last report
+    std::vector<NodeId> silent = {};  // the nodes that it does not reach
 
     // Returns whether other nodes should lead and read instead.
     bool is_avoided() const { return is_stopping || usage.is_short; }

@@ -14,6 +14,13 @@ constexpr uint64_t kProposalTimeoutMs = 1000;  // what is still needed then is p
 constexpr uint64_t kNewsEveryMs = 150, kStepTimeoutMs = 10'000, kStopMsMax = 3000;
 // A sleeping replica gets one of this many ticks, after a change and otherwise.
 constexpr uint64_t kSleeperTicks = 5, kUndisturbedTicks = 100;
+constexpr uint64_t kHangingMs = 5000;
+
+Detour* detour_of(Message& message) {
+    if (auto* attempt = std::get_if<Attempt>(&message)) return &attempt->detour;
+    auto* answer = std::get_if<Answer>(&message);
+    return answer == nullptr ? nullptr : &answer->detour;
+}
 
 // All founders of a group begin with the same log.
 raft::StoredLog first_log(const Shard& shard, const Catalogue& catalogue) {
@@ -48,6 +55,33 @@ Node::Node(StoredNode stored, const NodeOptions& options, uint64_t seed, uint64_
 void Node::step(uint64_t now_ms, Event event) {
     view_.now_ms = now_ms;
     std::visit([this](auto& each) { handle(std::move(each)); }, event);
+    run_own_effects();
+    if (!newborn_.empty() || splitter_.has_frozen()) hurry_splits();
+}
+
+bool Node::leads_splits() const {
+    const Replica* metadata = find_replica(kMetadataGroup);
+    return metadata != nullptr && metadata->group().is_leader() && options_.format != 0;
+}
+
+// Returns false if it is too early, because the replicas that must vote may not exist yet.
+bool Node::start_election(GroupId group, bool& has_reported) {
+    const Replica* replica = find_replica(group);
+    if (replica == nullptr || replica->is_arbiter()) return true;
+    if (!replica->has_data()) return false;
+    if (!std::exchange(has_reported, true)) send_reports();
+    const Replicas ready = view_.with_first_data(group);
+    if (ready.size() <= view_.catalogue->shards.at(group).wanted.size() / 2) return false;
+    if (ready.front() == replica->group().id() && replica->group().term() == 1)
+        with_replica(key_of(group), [](Replica& own) { own.group().campaign(); });
+    return true;
+}
+
+// Writes wait for these steps, so they do not wait for ticks.
+void Node::hurry_splits() {
+    for (auto each = newborn_.begin(); each != newborn_.end();)
+        each = start_election(each->first, each->second) ? newborn_.erase(each) : std::next(each);
+    splitter_.tick(leads_splits());
     run_own_effects();
 }
 
@@ -112,6 +146,11 @@ void Node::run_own_effects() {
         if (raft != nullptr && raft->group == kMetadataGroup && raft->message.snapshot)
             raft->catalogue =
                 std::make_shared<const std::string>(encode_catalogue(*view_.catalogue));
+        Detour* const detour = detour_of(next->second);
+        if (detour != nullptr && detour->origin == 0 && !view_.is_alive(next->first)) {
+            if (const NodeId relay = view_.relay_to(next->first); relay != 0)
+                detour->target = std::exchange(next->first, relay);
+        }
         if (next->first != view_.self) continue;
         Received own = {view_.self, std::move(next->second)};
         out_.messages.erase(next);
@@ -166,9 +205,13 @@ void Node::follow_catalogue(StoredNode& stored) {
         return true;
     });
     for (const auto& [group, shard] : catalogue.shards) {
-        if (replica_on(shard.hosts, view_.self) != 0 && shard.has_begun() &&
-            !replicas_.contains(group))
+        if (replica_on(shard.hosts, view_.self) == 0 || !shard.has_begun()) continue;
+        if (!replicas_.contains(group)) {
             add_replica(group, shard, stored);
+        } else if (shard.arbiter != find_replica(group)->arbiter()) {
+            with_replica(key_of(group),
+                         [id = shard.arbiter](Replica& own) { own.set_arbiter(id); });
+        }
     }
 }
 
@@ -183,10 +226,12 @@ void Node::add_replica(GroupId group, const Shard& shard, StoredNode& stored) {
                           raft::Group(id, std::move(log), is_new, random_(), view_.now_ms), applied,
                           options_.log, out_);
     with_replica({group, id}, [&](Replica& replica) {
-        if (is_new && shard.founders.front() == id) replica.group().campaign();
+        if (is_new && shard.founders.front() == id && shard.parent == 0) replica.group().campaign();
         if (stored.faulty.contains(id)) replica.distrust();
+        replica.set_arbiter(shard.arbiter);
         if (is_new && shard.parent != 0) replica.expect_fork();
     });
+    if (is_new && shard.parent != 0) newborn_[group] = false;
 }
 
 // Returns whether a working member is new, or so far behind that it must fetch the data.
@@ -216,16 +261,37 @@ void Node::limit_logs() {
 }
 
 void Node::check_data(GroupId group, Replica& replica) const {
+    const Shard& shard = view_.catalogue->shards.at(group);
+    if (replica.is_arbiter()) return replica.set_unneeded(view_.applied_by_all(group));
+    if (replica.is_stalled() && !usage_.is_short) {
+        if (const NodeId ahead = view_.ahead_of(group, replica.report().applied); ahead != 0)
+            replica.overtake(ahead);
+    }
     if (view_.outvotes(group, replica.measured())) replica.distrust();
     if (!replica.is_faulty()) return;
     Replicas sound, alive;
-    for (const ReplicaId each : view_.catalogue->shards.at(group).settled) {
+    for (const ReplicaId each : shard.settled) {
         const ReplicaReport* report = view_.report_of(group, each);
         if (node_of(each) == view_.self || (report != nullptr && report->is_faulty)) continue;
         sound.push_back(each);
         if (report != nullptr && view_.is_alive(node_of(each))) alive.push_back(each);
     }
     replica.set_sound(sound, alive);
+}
+
+bool Node::should_hand_over(GroupId group, const Replica& leader) const {
+    return leader.is_stalled() || leader.is_faulty() || !leader.has_data() || stop_ms_ != 0 ||
+           usage_.is_short ||
+           (leader.stuck_ms() >= kHangingMs && view_.ahead_of(group, leader.report().applied) != 0);
+}
+
+bool Node::new_voters_have_data(GroupId group) const {
+    const Shard& shard = view_.catalogue->shards.at(group);
+    return group == kMetadataGroup || std::ranges::all_of(shard.wanted, [&](ReplicaId each) {
+               const ReplicaReport* report = view_.report_of(group, each);
+               return std::ranges::count(shard.settled, each) != 0 ||
+                      (report != nullptr && report->applied != 0);
+           });
 }
 
 void Node::tick_replica(GroupId group, const Replica& ticked) {
@@ -235,13 +301,13 @@ void Node::tick_replica(GroupId group, const Replica& ticked) {
         check_data(group, replica);
         replica.set_rest(options_.format == 0 ? Rest::awake : rest_of(view_, group, replica));
         replica.tick();
-        if (replica.group().is_leader() &&
-            (replica.is_stalled() || replica.is_faulty() || stop_ms_ != 0 || usage_.is_short)) {
+        if (replica.group().is_leader() && should_hand_over(group, replica)) {
             const Replicas successors = view_.successors(group);
             is_handing_over_ |= !successors.empty();
             replica.group().hand_over(successors);
         }
-        is_settled = shard.is_moving && follow_plan(replica.group(), shard);
+        is_settled =
+            shard.is_moving && follow_plan(replica.group(), shard, new_voters_have_data(group));
     });
     has_news_ |= shard.parent != 0;
     if (is_settled && view_.now_ms >= settle_proposed_ms_[group] + kProposalTimeoutMs) {
@@ -271,15 +337,20 @@ void Node::handle(Tick) {
     if (ticks_all || restless_.upper_bound(kMetadataGroup) != restless_.end()) limit_logs();
     witnesses_.tick();
     router_.tick();
-    const Replica* metadata = find_replica(kMetadataGroup);
-    splitter_.tick(metadata != nullptr && metadata->group().is_leader() && options_.format != 0);
+    splitter_.tick(leads_splits());
     const bool stops = stop_ms_ != 0 && (!is_handing_over_ || view_.now_ms >= stop_ms_);
     if (stops && !std::exchange(view_.has_stopped, true)) return send_reports();
     if (view_.now_ms >= reported_ms_ + (has_news_ ? kNewsEveryMs : kReportEveryMs)) send_reports();
     if (!view_.has_caught_up) view_.has_caught_up = is_up_to_date();
-    if (view_.now_ms < next_governing_ms_ || metadata == nullptr) return;
+    if (view_.now_ms < next_governing_ms_ || find_replica(kMetadataGroup) == nullptr) return;
     next_governing_ms_ = view_.now_ms + kReportEveryMs;
     govern();
+}
+
+void Node::handle(Learned event) {
+    base::Result<Catalogue> newer = decode_catalogue(*std::move(event.catalogue));
+    if (newer.ok() && newer->cluster_id == view_.catalogue->cluster_id)
+        adopt(std::move(newer).value());
 }
 
 void Node::handle(Stop) {
@@ -312,12 +383,14 @@ bool Node::is_up_to_date() const {
                const auto& [group, replica] = each;
                const ReplicaReport own = replica.report();
                const bool counts =
-                   group == kMetadataGroup ||
+                   group == kMetadataGroup || replica.is_arbiter() ||
                    replica_on(view_.catalogue->shards.at(group).settled, view_.self) != 0;
-               if (!counts || own.is_stalled || !view_.reaches_majority(group)) return true;
+               if (!counts || own.is_stalled || !view_.catalogue->shards.at(group).is_listed() ||
+                   !view_.reaches_majority(group))
+                   return true;
                const ReplicaReport* leader = view_.leader_of(group);
                return leader != nullptr && !replica.refuses_reads() &&
-                      own.applied >= leader->commit;
+                      (replica.is_arbiter() ? own.commit : own.applied) >= leader->commit;
            });
 }
 
@@ -345,6 +418,10 @@ void Node::send_reports() {
     report.replicas.reserve(replicas_.size());
     for (const auto& [group, replica] : replicas_) report.replicas.push_back(replica.report());
     for (const auto& [id, peer] : view_.peers) {
+        if (id != view_.self && (!view_.is_alive(id) || !view_.is_heard(id)))
+            report.silent.push_back(id);
+    }
+    for (const auto& [id, peer] : view_.peers) {
         if (id == view_.self) continue;
         Message& sent = out_.messages.emplace_back(id, report).second;
         std::get<Report>(sent).is_unheard = !view_.is_heard(id);
@@ -369,17 +446,24 @@ void Node::handle(Received received) {
         peer->second.heard_ms = view_.now_ms;
         if (!report->is_unheard) peer->second.reached_ms = view_.now_ms;
     }
+    if (pass_on(received.from, received.message)) return;
     std::visit([&](auto& each) { receive(received.from, std::move(each)); }, received.message);
+}
+
+bool Node::pass_on(NodeId& from, Message& message) {
+    Detour* const detour = detour_of(message);
+    if (detour == nullptr) return false;
+    if (detour->origin != 0) from = detour->origin;
+    const NodeId target = std::exchange(*detour, {from, 0}).target;
+    if (target != 0) out_.messages.emplace_back(target, std::move(message));
+    return target != 0;
 }
 
 void Node::receive(NodeId from, GroupMessage message) {
     if (node_of(message.message.from) != from) return;
     const ReplicaKey key = {message.group, message.message.to};
-    if (message.catalogue != nullptr && message.group == kMetadataGroup) {
-        base::Result<Catalogue> newer = decode_catalogue(*message.catalogue);
-        if (newer.ok() && newer->cluster_id == view_.catalogue->cluster_id)
-            adopt(std::move(newer).value());
-    }
+    if (message.catalogue != nullptr && message.group == kMetadataGroup)
+        handle(Learned{std::move(message.catalogue)});
     with_replica(key, [&](Replica& replica) { replica.receive(std::move(message.message)); });
 }
 
@@ -406,8 +490,9 @@ void Node::receive(NodeId from, Attempt attempt) {
         out_.messages.emplace_back(from, Answer{attempt.group, attempt.call});
         return;
     }
-    // The client must learn if a split refuses its write.
-    if (attempt.level == Level::async && view_.catalogue->shards.at(attempt.group).is_splitting())
+    // Up to the format 4, a shard that has been split refuses writes for its old slots.
+    const Shard& shard = view_.catalogue->shards.at(attempt.group);
+    if (attempt.level == Level::async && shard.child != 0 && shard.heir == 0)
         attempt.level = Level::quorum;
     with_replica(key_of(attempt.group), [&](Replica& replica) { replica.attempt(from, attempt); });
 }

@@ -49,6 +49,8 @@ class Node {
     void handle(Call call);
     void handle(const Used& used);
     void handle(Stop);
+    void handle(Learned event);
+    void handle(Cancel event) { router_.cancel(event.call); }
     void handle(Stored stored);
     // All other events are for one replica.
     template <typename ForReplica>
@@ -58,6 +60,8 @@ class Node {
     void receive(NodeId from, const Answer& answer);
     void receive(NodeId from, Report report);
 
+    // Returns true if the message is for another node. Otherwise sets `from` to its first sender.
+    bool pass_on(NodeId& from, Message& message);
     // Runs `action` on the replica, if it still exists.
     template <typename Action>
     void with_replica(ReplicaKey key, const Action& action);
@@ -71,6 +75,11 @@ class Node {
     void limit_logs();
     bool is_time_for_sleepers();
     void check_data(GroupId group, Replica& replica) const;
+    bool should_hand_over(GroupId group, const Replica& leader) const;
+    bool new_voters_have_data(GroupId group) const;
+    bool start_election(GroupId group, bool& has_reported);
+    void hurry_splits();
+    bool leads_splits() const;
     void tick_replica(GroupId group, const Replica& replica);
     void send_reports();
     bool is_up_to_date() const;
@@ -86,7 +95,9 @@ class Node {
     Router router_{view_, out_};
     Witnesses witnesses_{view_, out_, [this](Call call) { route(std::move(call)); }};
     std::map<GroupId, Replica> replicas_;
-    std::set<GroupId> restless_;                // the replicas that may need the next tick
+    std::set<GroupId> restless_;  // the replicas that may need the next tick
+    // The new shards of splits, until they have a leader; true: their data has been reported.
+    std::map<GroupId, bool> newborn_;
     size_t seen_messages_ = 0, seen_jobs_ = 0;  // the effects that run_own_effects() has left
     Splitter splitter_;
     Usage usage_;

@@ -6,7 +6,7 @@ namespace grape::net::cluster {
 
 template <>
 struct Form<SplitStep::Kind> {
-    static constexpr auto first = SplitStep::Kind::fork, last = SplitStep::Kind::take_back;
+    static constexpr auto first = SplitStep::Kind::fork, last = SplitStep::Kind::freeze;
 };
 
 template <>
@@ -16,13 +16,14 @@ struct Form<Ownership::Phase> {
 
 Ownership Ownership::after(const SplitStep& step, uint64_t index) const {
     using Kind = SplitStep::Kind;
+    const bool freezes = step.kind == Kind::fork || step.kind == Kind::freeze;
     if (phase == Phase::open && step.child > child && step.kind != Kind::finish) {
-        return step.kind == Kind::fork ? Ownership{Phase::frozen, splits, step.child, index}
-                                       : Ownership{Phase::open, splits, step.child, 0, true};
+        return freezes ? Ownership{Phase::frozen, splits, step.child, index}
+                       : Ownership{Phase::open, splits, step.child, 0, true};
     }
     Ownership next = *this;
     if (trims(step)) next.phase = Phase::open;
-    if (phase != Phase::frozen || step.child != child || step.kind == Kind::fork) return next;
+    if (phase != Phase::frozen || step.child != child || freezes) return next;
     next.is_taken_back = step.kind == Kind::take_back;
     next.phase = next.is_taken_back ? Phase::open : Phase::trimming;
     next.splits += next.is_taken_back ? 0 : 1;

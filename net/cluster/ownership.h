@@ -1,8 +1,11 @@
 // Ownership: which requests the data of a shard accepts while it is split (splitter.h). It is part
 // of that data, and only the steps in its log change it, so all replicas agree.
 //
-//     open --fork--> frozen --finish--> trimming --finish, until no other points are left--> open
-//                       '----take_back--> open
+//     open --freeze--> frozen --take_back--> open
+//
+// Up to the format 4, `fork` takes the place of `freeze`, and the shard continues:
+//
+//     frozen --finish--> trimming --finish, until no other points are left--> open
 //
 // These structs are stored: see codec.h. Not thread-safe: plain values.
 #pragma once
@@ -15,7 +18,7 @@ namespace grape::net::cluster {
 
 // A command in the log of a shard. It can be repeated. Its result is the encoded Ownership.
 struct SplitStep {
-    enum class Kind : uint8_t { fork, finish, take_back };
+    enum class Kind : uint8_t { fork, finish, take_back, freeze };
 
     Kind kind = Kind::fork;
     GroupId child = 0;                      // later splits have higher ones
@@ -42,7 +45,7 @@ struct Ownership {
                step.child == child;
     }
     // Returns the state after the entry `index`, if that has found no points to delete. If its
-    // `fork_index` is `index`, the data after this entry is also the first data of the child.
+    // `fork_index` is `index`, the logs of the new shards begin after this entry.
     Ownership after(const SplitStep& step, uint64_t index) const;
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <span>
+#include <utility>
 
 namespace grape::net::cluster {
 
@@ -21,7 +22,7 @@ struct Preference {
 std::map<NodeId, Preference> count_replicas(const Catalogue& catalogue) {
     std::map<NodeId, Preference> all;
     for (const auto& [group, shard] : catalogue.shards) {
-        if (group == kMetadataGroup) continue;
+        if (group == kMetadataGroup || shard.is_retired) continue;
         for (const ReplicaId each : shard.wanted) ++all[node_of(each)].replicas;
         ++all[node_of(shard.wanted.front())].leaders;
     }
@@ -76,6 +77,53 @@ bool has_key(const Catalogue& catalogue, const Collection& collection, const std
                                [&](GroupId each) { return catalogue.shards.at(each).key == key; });
 }
 
+// Plans a shard on the nodes of its parent. `turn` chooses the one that first leads it.
+GroupId add_child(Catalogue& catalogue, GroupId group, uint32_t first_slot, uint64_t number,
+                  ptrdiff_t turn) {
+    const Shard& parent = catalogue.shards.at(group);
+    Shard child;
+    child.collection = parent.collection;
+    child.first_slot = first_slot;
+    child.number = number;
+    child.key = parent.key;
+    child.replicas = parent.replicas;
+    child.parent = group;
+    const GroupId id = ++catalogue.last_serial;
+    for (const NodeId node : nodes_of(parent.wanted))
+        child.wanted.push_back(catalogue.new_replica(node));
+    std::ranges::rotate(child.wanted, child.wanted.begin() + turn);
+    if (parent.arbiter != 0) child.arbiter = catalogue.new_replica(node_of(parent.arbiter));
+    child.settled = child.wanted;
+    child.hosts = child.founders = child.with_arbiter(child.wanted);
+    catalogue.shards[id] = std::move(child);
+    return id;
+}
+
+Status replace_by_halves(Catalogue& catalogue, GroupId group) {
+    Shard& parent = catalogue.shards.at(group);
+    const Shard& child = catalogue.shards.at(parent.child);
+    if (child.is_unwanted || !child.has_begun())
+        return Status::make_conflict("the split is being taken back");
+    if (parent.root_end_slot == 0) {
+        parent.root_first_slot = parent.first_slot;
+        parent.root_end_slot = catalogue.end_slot(parent);
+    }
+    for (const GroupId each : {parent.child, parent.heir}) {
+        Shard& half = catalogue.shards.at(each);
+        half.parent = 0;
+        half.splits = parent.splits;
+        half.root_first_slot = parent.root_first_slot;
+        half.root_end_slot = parent.root_end_slot;
+    }
+    catalogue.shards.at(parent.heir).predecessors = parent.predecessors;
+    catalogue.shards.at(parent.heir).predecessors.push_back(group);
+    std::vector<GroupId>& listed = catalogue.collections.at(parent.collection).shards;
+    std::ranges::replace(listed, group, std::exchange(parent.heir, 0));
+    listed.push_back(std::exchange(parent.child, 0));
+    parent.is_retired = true;
+    return {};
+}
+
 }  // namespace
 
 size_t count_in_zone(const Catalogue& catalogue, NodeId node, const std::vector<NodeId>& nodes) {
@@ -104,7 +152,8 @@ Status add_shards(Catalogue& catalogue, const AddCollection& command, const Shar
         if (count < command.replicas && allowed.empty() && catalogue.format >= 5)
             shard.replicas = command.replicas;
         shard.first_slot = number * kSlots / command.shards;
-        choose_nodes(catalogue, nodes, count);
+        const bool has_arbiter = count == 2 && nodes.size() > 2 && catalogue.format >= 5;
+        choose_nodes(catalogue, nodes, has_arbiter ? 3 : count);
         const std::span chosen(nodes.data(), count);
         // The first founder starts the first election.
         std::ranges::stable_sort(chosen, {}, [](const Preference& each) {
@@ -116,7 +165,9 @@ Status add_shards(Catalogue& catalogue, const AddCollection& command, const Shar
                 return too_many_replicas(command.node_replicas_max);
             shard.founders.push_back(catalogue.new_replica(each.node));
         }
-        shard.wanted = shard.hosts = shard.settled = shard.founders;
+        shard.wanted = shard.settled = shard.founders;
+        if (has_arbiter) shard.arbiter = catalogue.new_replica(nodes[2].node);
+        shard.hosts = shard.founders = shard.with_arbiter(shard.wanted);
     }
     return {};
 }
@@ -174,39 +225,42 @@ Status run(Catalogue& catalogue, const SplitShard& command) {
             "shard_id: the shard is moving or splitting; wait or abort that");
     const uint32_t slots = catalogue.end_slot(parent) - parent.first_slot;
     if (slots < 2) return Status::make_limit("shard_id: the shard cannot be split any further");
-    Shard child;
-    child.collection = parent.collection;
-    child.first_slot = parent.first_slot + slots / 2;
-    child.number = next_number(catalogue.collections[parent.collection]);
-    child.key = parent.key;
-    child.replicas = parent.replicas;
-    child.parent = command.group;
-    parent.child = ++catalogue.last_serial;
+    const bool has_heir = catalogue.format >= 5;
     std::map<NodeId, Preference> loads = count_replicas(catalogue);
     for (const NodeId node : nodes_of(parent.wanted)) {
         if (loads[node].replicas >= command.node_replicas_max)
             return too_many_replicas(command.node_replicas_max);
-        child.founders.push_back(catalogue.new_replica(node));
     }
-    child.wanted = child.hosts = child.settled = child.founders;
-    catalogue.shards[parent.child] = std::move(child);
+    parent.child = add_child(catalogue, command.group, parent.first_slot + slots / 2,
+                             next_number(catalogue.collections[parent.collection]), has_heir);
+    if (has_heir)
+        parent.heir = add_child(catalogue, command.group, parent.first_slot, parent.number, 0);
     return {};
 }
 
 Status run(Catalogue& catalogue, const AdvanceSplit& command) {
     using Step = AdvanceSplit::Step;
     const Shard* found = catalogue.find_shard(command.child);
-    if (found == nullptr || found->parent == 0)
+    if (found != nullptr && found->is_retired && command.step == Step::forgotten) {
+        catalogue.shards.erase(command.child);
+        return {};
+    }
+    if (found == nullptr || found->parent == 0 ||
+        catalogue.shards.at(found->parent).child != command.child)
         return Status::make_not_found("the split has ended");
     Shard& child = catalogue.shards[command.child];
     Shard& parent = catalogue.shards[child.parent];
-    if (command.step == Step::forked && child.fork_index == 0)
+    if (command.step == Step::forked && child.fork_index == 0) {
         child.fork_index = command.fork_index;
+        if (parent.heir != 0) catalogue.shards.at(parent.heir).fork_index = command.fork_index;
+    }
     if (command.step == Step::unwanted) child.is_unwanted = true;
     if (command.step == Step::taken_back) {
-        parent.child = 0;
+        if (parent.heir != 0) catalogue.shards.erase(parent.heir);
+        parent.child = parent.heir = 0;
         catalogue.shards.erase(command.child);
     } else if (command.step == Step::finished) {
+        if (parent.heir != 0) return replace_by_halves(catalogue, child.parent);
         child.splits = ++parent.splits;
         child.parent = parent.child = 0;
         child.is_unwanted = false;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "net/cluster/ownership.h"
 
 namespace grape::net::cluster {
 
@@ -19,6 +20,7 @@ constexpr uint32_t kPacingsMax = 4;
 constexpr uint64_t kBurstMs = 1000;
 constexpr uint64_t kIdleMs = 2000;
 constexpr uint64_t kForkWaitMs = 5000;
+constexpr uint64_t kOvertakeAfterMs = 10'000, kOvertakePauseMs = 60'000;
 
 }  // namespace
 
@@ -30,13 +32,15 @@ Replica::Replica(GroupId id, raft::Group group, uint64_t applied, const LogLimit
       out_(out),
       now_ms_(group_.now_ms()),
       changed_ms_(now_ms_),
+      progressed_ms_(now_ms_),
       calls_(group_.log().snapshot().index),
       dispatched_(applied),
       applied_(applied),
-      synced_(applied) {
+      synced_(applied),
+      first_applied_(applied) {
     const raft::Log& log = group_.log();
     for (uint64_t index = log.snapshot().index + 1; index <= log.last_index(); ++index) {
-        calls_.write(index, std::span(&log.at(index), 1), now_ms());
+        note_entries(index, std::span(&log.at(index), 1));
     }
     // Another program has written to the data. A crash soon after a fetch looks the same.
     is_faulty_ = id != kMetadataGroup && applied > log.last_index();
@@ -45,6 +49,7 @@ Replica::Replica(GroupId id, raft::Group group, uint64_t applied, const LogLimit
 void Replica::begin(uint64_t now_ms) {
     if (is_asleep()) slept_ms_ += now_ms - now_ms_;
     now_ms_ = now_ms;
+    if (applied_ >= group_.commit()) progressed_ms_ = now_ms;
     group_.set_time(now_ms - slept_ms_);
 }
 
@@ -69,6 +74,25 @@ bool Replica::is_idle() const {
 
 void Replica::expect_fork() {
     fork_expected_until_ms_ = now_ms_ + kForkWaitMs;
+    if (!is_arbiter()) fetch(0);
+}
+
+void Replica::set_arbiter(ReplicaId arbiter) {
+    const bool was_arbiter = is_arbiter();
+    GRAPE_DCHECK(was_arbiter || arbiter != group_.id() || applied_ == first_applied_);
+    arbiter_ = arbiter;
+    if (is_arbiter()) is_faulty_ = false;
+    // A crash may have undone the change of the catalogue for which the data was fetched.
+    if (was_arbiter && !is_arbiter()) dispatched_ = applied_ = synced_ = first_applied_;
+}
+
+void Replica::overtake(NodeId source) {
+    if (!is_stalled_ || stuck_ms() < kOvertakeAfterMs || now_ms() < next_overtake_ms_ ||
+        is_fetching_)
+        return;
+    next_overtake_ms_ = now_ms() + kOvertakePauseMs;
+    is_fetching_ = true;
+    out_.jobs.push_back({.kind = Job::Kind::fetch, .replica = key(), .node = source});
 }
 
 void Replica::set_sound(const Replicas& sound, const Replicas& alive) {
@@ -103,7 +127,7 @@ void Replica::tick() {
     calls_.forget(std::min(applied_, group_.commit()), now_ms());
     if (dispatched_ < group_.log().snapshot().index) fetch(0);  // the data was lost
     if (log_bytes() <= 2 * limits_.kept_bytes) return;
-    uint64_t needed = group_.log().last_index();
+    uint64_t needed = is_arbiter() ? unneeded_ : group_.log().last_index();
     for (const raft::Member& each : group_.log().configuration().members) {
         if (group_.is_leader()) needed = std::min(needed, group_.match_index(each.id));
     }
@@ -121,7 +145,8 @@ bool Replica::is_pacing() const {
 }
 
 bool Replica::has_room_for_write() const {
-    return !is_stalled_ && group_.log().bytes_after(applied_) <= limits_.unapplied_bytes &&
+    return !is_stalled_ && !is_arbiter() &&
+           group_.log().bytes_after(applied_) <= limits_.unapplied_bytes &&
            (!is_pacing() || next_write_us_ <= (now_ms() + kBurstMs) * 1000);
 }
 
@@ -163,7 +188,7 @@ void Replica::receive(raft::Message message) {
     if (!raft::is_well_formed(message)) return;
     const raft::Snapshot* snapshot = message.snapshot.get();
     if (message.type == raft::Message::Type::install && snapshot->index > synced_ &&
-        !group_.has_entry(snapshot->index, snapshot->term)) {
+        !is_arbiter() && !group_.has_entry(snapshot->index, snapshot->term)) {
         return fetch(node_of(message.from));  // the leader repeats its message
     }
     // A follower that applies slowly must not fill its memory. The leader sends them again.
@@ -178,19 +203,30 @@ void Replica::fetch(NodeId preferred) {
     if (id_ == kMetadataGroup || is_fetching_ || now_ms() < next_fetch_ms_) return;
     const std::vector<raft::Member>& members = group_.log().configuration().members;
     NodeId node = preferred;
-    if (!members.empty() && (preferred == 0 || fetches_ % 2 == 1))
-        node = node_of(members[fetches_ / 2 % members.size()].id);
+    if (!members.empty() && (preferred == 0 || fetches_ % 2 == 1 || node == node_of(arbiter_))) {
+        const size_t turn = fetches_ / 2;
+        const bool skips = members[turn % members.size()].id == arbiter_;
+        node = node_of(members[(turn + (skips ? 1 : 0)) % members.size()].id);
+    }
     ++fetches_;
     if (now_ms() < fork_expected_until_ms_) node = node_of(group_.id());
     is_fetching_ = true;
     out_.jobs.push_back({.kind = Job::Kind::fetch, .replica = key(), .node = node});
 }
 
+void Replica::note_entries(uint64_t first_index, std::span<const raft::Entry> entries) {
+    calls_.write(first_index, entries, now_ms());
+    for (size_t i = 0; id_ != kMetadataGroup && i < entries.size(); ++i) {
+        if (entries[i].command != nullptr && entries[i].command->starts_with(kSplitMark))
+            last_step_index_ = first_index + i;
+    }
+}
+
 void Replica::take_changes() {
     for (raft::LogChange& each : group_.take_changes()) {
         changed_ms_ = now_ms_;
         rest_ = Rest::awake;
-        if (!each.entries.empty()) calls_.write(each.first_index, each.entries, now_ms());
+        if (!each.entries.empty()) note_entries(each.first_index, each.entries);
         out_.batch.changes.emplace_back(key(), std::move(each));
     }
     if (group_.is_installing()) calls_ = RecentCalls(group_.log().snapshot().index);
@@ -199,6 +235,8 @@ void Replica::take_changes() {
 void Replica::start_applying() {
     const raft::Log& log = group_.log();
     const uint64_t last = std::min(group_.commit(), group_.stored_index());
+    if (is_arbiter())
+        dispatched_ = applied_ = synced_ = std::max({applied_, last, log.snapshot().index});
     if (is_renewing_ || last <= dispatched_ || dispatched_ < log.snapshot().index) return;
     Job job = {Job::Kind::apply, key(), dispatched_ + 1};
     while (dispatched_ < last) job.entries.push_back(log.at(++dispatched_));
@@ -206,7 +244,9 @@ void Replica::start_applying() {
 }
 
 void Replica::handle(const Applied& event) {
-    const auto& [replica, first_index, results] = event;
+    const auto& [replica, first_index, results, is_frozen] = event;
+    is_frozen_ = is_frozen;
+    progressed_ms_ = now_ms_;
     for (size_t i = 0; i < results.size(); ++i) calls_.set_result(first_index + i, results[i]);
     applied_ = std::max(applied_, first_index + results.size() - 1);
     dispatched_ = std::max(dispatched_, applied_);
@@ -220,6 +260,7 @@ void Replica::handle(const Synced& event) {
         is_faulty_ = false;
         measured_ = {};
     }
+    if (index > applied_) is_frozen_ = true;
     synced_ = std::max(synced_, index);
     applied_ = std::max(applied_, index);
     dispatched_ = std::max(dispatched_, index);
@@ -229,6 +270,7 @@ void Replica::handle(const Synced& event) {
 }
 
 void Replica::attempt(NodeId from, const Attempt& attempt) {
+    if (attempt.level == Level::cancelled) return cancel_read(attempt.call);
     is_write(attempt.level) ? start_write(from, attempt) : start_read(from, attempt);
 }
 
@@ -255,7 +297,8 @@ bool Replica::continue_write(const Waiting& write) {
         calls_.find(call) == write.index ? calls_.result_at(write.index) : nullptr;
     bool is_done = result != nullptr;
     if (write.attempt.level == Level::async) {
-        is_done = is_done || (leads && group_.stored_index() >= write.index);
+        is_done =
+            is_done || (leads && group_.stored_index() >= write.index && !may_refuse_for_split());
     } else if (write.attempt.level == Level::all) {
         is_done = is_done && leads && is_stored_by_all(write.index);
     }
@@ -273,8 +316,14 @@ bool Replica::continue_write(const Waiting& write) {
 
 bool Replica::is_stored_by_all(uint64_t index) const {
     return std::ranges::all_of(group_.log().configuration().members, [&](const raft::Member& each) {
-        return !each.is_voter || group_.match_index(each.id) >= index;
+        return !each.is_voter || each.id == arbiter_ || group_.match_index(each.id) >= index;
     });
+}
+
+void Replica::cancel_read(CallId call) {
+    std::erase_if(reads_, [call](const Waiting& each) { return each.attempt.call == call; });
+    if (running_reads_.contains(call))
+        out_.jobs.push_back({.kind = Job::Kind::cancel, .replica = key(), .call = call});
 }
 
 void Replica::start_read(NodeId from, const Attempt& attempt) {
@@ -293,7 +342,7 @@ bool Replica::continue_read(Waiting& read) {
         read.ticket = 0;
         read.index = group_.confirmed_index();
     }
-    if (refuses_reads()) {
+    if (refuses_reads() || (is_arbiter() && read.attempt.request != nullptr)) {
         answer(read.from, call, Answer::Kind::refused);
     } else if (read.ticket != 0 || applied_ < read.index) {
         if (now_ms() < read.end_ms) return false;
@@ -327,14 +376,16 @@ ReplicaReport Replica::report() const {
             .id = group_.id(),
             .term = group_.term(),
             .commit = group_.commit(),
-            .applied = applied_,
+            .applied = has_data() ? applied_ : 0,
             .is_leader = group_.is_leader(),
             .is_voter = group_.log().configuration().is_voter(group_.id()),
             .measured = measured_,
             .is_stalled = is_stalled_,
             .is_quiet = is_quiet(),
             .busy_us = busy_us_,
-            .is_faulty = is_faulty_};
+            .is_faulty = is_faulty_,
+            .halved_for = halved_.child,
+            .cannot_halve = halved_.has_failed};
 }
 
 }  // namespace grape::net::cluster

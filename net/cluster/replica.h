@@ -50,6 +50,7 @@ class Replica {
     void handle(Answered event);
     void handle(const Measured& event) { measured_ = event.measurement; }
     void handle(const Stalled& event) { is_stalled_ = event.is_stalled; }
+    void handle(const Halved& event) { halved_ = event; }
     // Compacts the log up to the index, or as far as that is possible yet.
     void handle(const Forget& event) { compact(event.index, 0); }
     // Slows writes down, so that the log stays within this size while a member fetches the data.
@@ -60,6 +61,13 @@ class Replica {
     void set_rest(Rest rest);
     // For the child of a split: its data will soon be on this node.
     void expect_fork();
+    // Names the arbiter of the group, or none. An arbiter has no data: its entries count as applied
+    // at once. It may become an ordinary replica, but not the reverse.
+    void set_arbiter(ReplicaId arbiter);
+    // For an arbiter: the other replicas have applied the entries up to this one.
+    void set_unneeded(uint64_t index) { unneeded_ = index; }
+    // Fetches the data of a replica that has got further, if this one has long been stalled.
+    void overtake(NodeId source);
     // Marks the data as *faulty*: it is not the result of the log. The replica still votes.
     void distrust() { is_faulty_ = true; }
     // `sound` are the other voters that are not known to be faulty. While there are any, a faulty
@@ -71,6 +79,11 @@ class Replica {
     const raft::Group& group() const { return group_; }
     uint64_t log_bytes() const { return group_.log().bytes_after(0); }
     bool is_stalled() const { return is_stalled_; }
+    ReplicaId arbiter() const { return arbiter_; }
+    bool is_arbiter() const { return arbiter_ == group_.id(); }
+    bool has_data() const { return !is_arbiter() && applied_ >= group_.log().snapshot().index; }
+    // Returns for how long committed entries have waited without any being applied.
+    uint64_t stuck_ms() const { return now_ms_ - progressed_ms_; }
     bool is_faulty() const { return is_faulty_; }
     bool refuses_reads() const { return is_faulty_ && has_sound_voter_; }
     const Measurement& measured() const { return measured_; }
@@ -97,12 +110,15 @@ class Replica {
     bool has_room_for_write() const;
     void charge_write(uint64_t bytes);
     void start_write(NodeId from, const Attempt& attempt);
+    void cancel_read(CallId call);
     void start_read(NodeId from, const Attempt& attempt);
     // These two return false if the call must go on waiting.
     bool continue_write(const Waiting& write);
     bool continue_read(Waiting& read);
     void answer(NodeId to, CallId call, Answer::Kind kind, uint64_t index = 0,
                 raft::Data result = nullptr);
+    bool may_refuse_for_split() const { return is_frozen_ || last_step_index_ > applied_; }
+    void note_entries(uint64_t first_index, std::span<const raft::Entry> entries);
     bool is_stored_by_all(uint64_t index) const;
     void take_changes();
     void start_applying();
@@ -113,12 +129,18 @@ class Replica {
     raft::Group group_;
     const LogLimits limits_;
     Effects& out_;
-    uint64_t now_ms_, changed_ms_;
+    uint64_t now_ms_, changed_ms_, progressed_ms_;
     uint64_t slept_ms_ = 0;  // the clock of the group is behind by this much
     Rest rest_ = Rest::awake;
     RecentCalls calls_;
     // Indexes: the last one that was passed to a job, that was applied, and that is durably so.
     uint64_t dispatched_, applied_, synced_;
+    const uint64_t first_applied_;
+    ReplicaId arbiter_ = 0;
+    uint64_t unneeded_ = 0, next_overtake_ms_ = 0;
+    uint64_t last_step_index_ = 0;  // no step of a split is in the log after it
+    bool is_frozen_ = true;         // or it is not known
+    Halved halved_;
     bool is_syncing_ = false, is_fetching_ = false, is_stalled_ = false;
     bool is_faulty_ = false, has_sound_voter_ = true, is_renewing_ = false;
     uint64_t fetches_ = 0, next_fetch_ms_ = 0;

@@ -56,6 +56,8 @@ void Router::receive(NodeId from, const Answer& answer) {
         uint64_t& read_ms = hints_[answer.group].read_ms;
         if (!is_write(level)) read_ms = (7 * read_ms + view_.now_ms - running.started_ms) / 8;
         if (running.done) running.done({answer.call, {}, answer.index, answer.result});
+        std::erase(running.targets, from);
+        end_reads(running);
         running_.erase(found);
         return;
     }
@@ -75,6 +77,22 @@ void Router::receive(NodeId from, const Answer& answer) {
     if (++running.redirects <= kRedirectsMax && !advance(running)) running_.erase(found);
 }
 
+void Router::cancel(CallId call) {
+    const auto found = running_.find(call);
+    if (found == running_.end() || is_write(found->second.call.level)) return;
+    end_reads(found->second);
+    fail(found->second, Status::make_cancelled("the request was cancelled"));
+    running_.erase(found);
+}
+
+// Tells the replicas that have not answered a read that its result is no longer needed.
+void Router::end_reads(const Running& running) {
+    const Call& call = running.call;
+    if (is_write(call.level) || call.request == nullptr || view_.catalogue->format < 5) return;
+    for (const NodeId each : running.targets)
+        out_.messages.emplace_back(each, Attempt{call.group, call.id, Level::cancelled});
+}
+
 void Router::tick() {
     for (auto each = running_.begin(); each != running_.end();) {
         each->second.redirects = 0;
@@ -90,9 +108,13 @@ bool Router::advance(Running& running) {
     const Call& call = running.call;
     const Shard* shard = view_.catalogue->find_shard(call.group);
     if (shard == nullptr) {
-        fail(running, Status::make_not_found("the collection was deleted"));
+        fail(running, running.open_attempts != 0 && running.is_split
+                          ? Status::make_unknown_outcome("a shard was split before it confirmed ",
+                                                         "the write, which may have been applied")
+                          : Status::make_not_found("the collection was deleted"));
         return false;
     }
+    running.is_split = shard->heir != 0 || shard->is_retired;
     // Waiting writes would occupy the threads that the writes to other shards need.
     if (is_write(call.level) && running.open_attempts == 0 && view_.refuses_writes(call.group)) {
         fail(running, Status::make_full("a shard of '", name_in_shards(shard->collection),
@@ -106,6 +128,7 @@ bool Router::advance(Running& running) {
     const uint64_t timeout_ms =
         may_be_running ? call.timeout_ms : std::min(call.timeout_ms, kUnacceptedReadMs);
     if (view_.now_ms >= running.started_ms + timeout_ms) {
+        end_reads(running);
         const std::string what =
             call.group == kMetadataGroup
                 ? "the catalogue of the cluster"
@@ -130,7 +153,8 @@ bool Router::advance(Running& running) {
 void Router::send_write(Running& running, const Shard& shard) {
     const Hint& hint = hints_[running.call.group];
     NodeId to = hint.leader;
-    if (to == 0 || to == running.refused_by || !view_.is_alive(to)) to = next_node(running, shard);
+    if (to == 0 || to == running.refused_by || (!view_.is_alive(to) && view_.relay_to(to) == 0))
+        to = next_node(running, shard);
     running.refused_by = 0;
     if (running.open_attempts == 0) running.call.index = std::max(running.call.index, hint.commit);
     // After a start, the index may be too old. It could not be corrected if this attempt were lost,
@@ -161,7 +185,8 @@ void Router::send_read(Running& running, const Shard& shard) {
     for (const NodeId each : targets) send(running, each);
 }
 
-// Takes the replicas in turn. Skips dead and unsettled ones, unless there is no other choice.
+// Takes the replicas in turn. Skips dead ones and those without data, unless there is no other
+// choice.
 NodeId Router::next_node(Running& running, const Shard& shard) const {
     const bool is_read = !is_write(running.call.level);
     const bool may_divert = is_read && running.targets.empty() && running.refused_by == 0;
@@ -171,8 +196,8 @@ NodeId Router::next_node(Running& running, const Shard& shard) const {
         const NodeId node = node_of(replica);
         const ReplicaReport* report = view_.report_of(running.call.group, replica);
         const bool is_taken = is_read && std::ranges::count(running.targets, node) != 0;
-        const bool is_voter =
-            replica_on(shard.settled, node) != 0 || (report != nullptr && report->is_voter);
+        const bool is_voter = replica_on(shard.settled, node) != 0 ||
+                              (report != nullptr && report->is_voter && report->applied != 0);
         if (!view_.is_alive(node) || !is_voter || is_taken || node == running.refused_by) continue;
         if (other == 0) return node;
         if (!view_.report_from(node).is_avoided())

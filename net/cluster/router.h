@@ -21,6 +21,7 @@ class Router {
     using Done = std::function<void(const Outcome&)>;
     void start(Call call, Done done);
     void receive(NodeId from, const Answer& answer);
+    void cancel(CallId call);
     // Records what a replica has said about its group.
     void note(GroupId group, NodeId leader, uint64_t commit);
     void tick();
@@ -40,6 +41,7 @@ class Router {
         NodeId refused_by = 0;        // the last one
         uint64_t open_attempts = 0;   // of a write: those that may have had an effect
         uint64_t redirects = 0;       // since the last tick
+        bool is_split = false;        // other shards get the writes that this one has applied
     };
 
     // Returns false if the call has ended.
@@ -48,6 +50,7 @@ class Router {
     void send_read(Running& running, const Shard& shard);
     NodeId next_node(Running& running, const Shard& shard) const;
     void send(const Running& running, NodeId to);
+    void end_reads(const Running& running);
     NodeId least_busy(const Shard& shard) const;
     bool should_spare(const Running& running, NodeId node, NodeId other) const;
     static void fail(const Running& running, base::Status status);

@@ -1,15 +1,19 @@
 // Splitter: carries out the splits that the catalogue plans. It runs on the leader of the metadata
 // group. Each step can be repeated, so any later leader continues.
 //
-//  1. `fork` freezes the writes of the parent. Each replica that applies it copies its data.
-//  2. The catalogue records the index of that entry. The child's replicas start from those copies.
-//  3. When a majority of them has its data, `finish` lets the parent delete the child's points. If
-//     that takes too long, `take_back` ends the split. The first of the two in the parent's log
-//     decides.
-//  4. After `finish`, the child deletes the parent's points.
-//  5. When both are done, the catalogue adds the child to its collection.
+//  1. The catalogue plans two shards, the *halves*. Each replica of the parent copies its points to
+//     them in the background, and then repeats its writes there (host/half.h).
+//  2. When they follow closely, `freeze` ends the writes of the parent. The catalogue records the
+//     index of that entry, after which the logs of the halves begin.
+//  3. When a majority has each half, the catalogue lists them instead of the parent. If that takes
+//     too long, it marks the split as unwanted instead, and `take_back` ends the freeze.
+//  4. The parent is deleted when the calls that may have reached it have ended.
 //
-// Invariant: clients reach the child only after the parent has stopped answering for its slots.
+// Invariant: clients reach the halves only while the parent is frozen, and it then stays so.
+//
+// Up to the format 4, only the upper half is a new shard. `fork` freezes the parent while it is
+// copied whole, and `finish` lets each shard delete the points of the other. The first of `finish`
+// and `take_back` in the parent's log decides.
 // Not thread-safe: belongs to its node.
 #pragma once
 
@@ -22,6 +26,9 @@
 
 namespace grape::net::cluster {
 
+// Longer than a write waits by default.
+inline constexpr uint64_t kRetiredMs = 16'000;
+
 class Splitter {
   public:
     // Starts a write to a group, and reports its outcome later.
@@ -31,6 +38,8 @@ class Splitter {
     Splitter(const View& view, Send send) : view_(view), send_(std::move(send)) {}
 
     void tick(bool is_leading);
+    // Returns whether writes wait for a split, so that tick() should follow each event.
+    bool has_frozen() const { return has_frozen_; }
 
   private:
     // What is known about one group.
@@ -38,19 +47,30 @@ class Splitter {
         bool is_waiting = false;
         std::optional<Ownership> state;  // after a step of this split
     };
+    // Each time is when this node first saw the condition; 0: it does not hold.
     struct Split {
-        uint64_t begun_ms = 0;  // when this node first saw the child's replicas in the catalogue
-        Side parent, child, catalogue;
+        GroupId group = 0;  // the child, or the retired shard
+        uint64_t frozen_ms = 0, ready_ms = 0, hopeless_ms = 0, retired_ms = 0;
+        Side parent = {}, child = {}, catalogue = {};
     };
+    using SplitPointer = std::shared_ptr<Split>;
 
-    void advance(GroupId group, const Shard& child, const std::shared_ptr<Split>& split);
+    void advance(const Shard& child, const SplitPointer& split);
+    void advance_in_place(const Shard& child, const SplitPointer& split);
+    // Returns false while the replicas of the parent should go on copying.
+    bool is_ready(const Shard& child, Split& split) const;
+    // Returns for how long a condition has held, and keeps its time.
+    uint64_t duration_ms(bool holds, uint64_t& since_ms) const;
+    void tell_parent(const SplitPointer& split, SplitStep::Kind kind);
+    void record(const SplitPointer& split, AdvanceSplit::Step step, uint64_t fork_index = 0);
     void send(const std::shared_ptr<Side>& side, GroupId group, GroupId child, raft::Data command);
-    bool has_data(GroupId group, const Shard& child) const;
+    bool has_data(GroupId group) const;
 
     const View& view_;
     const Send send_;
-    std::map<GroupId, std::shared_ptr<Split>> splits_;  // by child
-    uint64_t seen_index_ = 0;                           // of the catalogue that they are from
+    std::map<GroupId, SplitPointer> splits_;  // by Split::group
+    uint64_t seen_index_ = 0;                 // of the catalogue that they are from
+    bool has_frozen_ = false;
 };
 
 }  // namespace grape::net::cluster

@@ -36,6 +36,8 @@ Status replace_shard(Catalogue& catalogue, const std::string& name, const Collec
     shard.first_slot = old->first_slot;
     shard.number = old->number;
     shard.key = old->key;
+    shard.root_first_slot = old->root_first_slot;
+    shard.root_end_slot = old->root_end_slot;
     shard.seeds = {staged.seed};
     shard.predecessors = old->predecessors;
     shard.predecessors.push_back(command.shard);

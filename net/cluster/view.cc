@@ -49,6 +49,16 @@ bool View::is_heard(NodeId node) const {
                             now_ms - found->second.heard_ms < kSilenceMsMax);
 }
 
+NodeId View::relay_to(NodeId node) const {
+    if (catalogue->format < 5 || !peers.contains(node) || report_from(node).has_stopped) return 0;
+    for (const auto& [id, peer] : peers) {
+        if (id != self && id != node && peer.report != nullptr && is_alive(id) &&
+            std::ranges::count(peer.report->silent, node) == 0)
+            return id;
+    }
+    return 0;
+}
+
 const Report& View::report_from(NodeId node) const {
     static const Report kNone;
     const auto found = peers.find(node);
@@ -56,7 +66,8 @@ const Report& View::report_from(NodeId node) const {
 }
 
 bool View::reaches_majority(GroupId group) const {
-    const Replicas& voters = catalogue->shards.at(group).settled;
+    const Shard& shard = catalogue->shards.at(group);
+    const Replicas voters = shard.with_arbiter(shard.settled);
     const auto count = std::ranges::count_if(voters, [this](ReplicaId each) {
         const NodeId node = node_of(each);
         return is_alive(node) && is_heard(node) && !report_from(node).is_unheard;
@@ -92,6 +103,32 @@ uint64_t View::points_of(GroupId group) const {
     return std::get<2>(best);
 }
 
+Replicas View::with_first_data(GroupId group) const {
+    const Shard& shard = catalogue->shards.at(group);
+    Replicas out = shard.wanted;
+    std::erase_if(out, [&](ReplicaId each) {
+        const ReplicaReport* report = report_of(group, each);
+        return report == nullptr || report->applied < shard.fork_index;
+    });
+    return out;
+}
+
+uint64_t View::applied_by_all(GroupId group) const {
+    uint64_t index = UINT64_MAX;
+    for (const ReplicaId each : catalogue->shards.at(group).settled) {
+        const ReplicaReport* report = report_of(group, each);
+        index = std::min(index, report == nullptr ? 0 : report->applied);
+    }
+    return index;
+}
+
+NodeId View::ahead_of(GroupId group, uint64_t index) const {
+    for (const ReplicaId each : successors(group)) {
+        if (report_of(group, each)->applied > index) return node_of(each);
+    }
+    return 0;
+}
+
 bool View::takes_writes(GroupId group, ReplicaId replica) const {
     const ReplicaReport* report = report_of(group, replica);
     return report != nullptr && !report->is_stalled && is_alive(node_of(replica));
@@ -101,7 +138,8 @@ Replicas View::successors(GroupId group) const {
     Replicas out = catalogue->shards.at(group).wanted;
     std::erase_if(out, [&](ReplicaId each) {
         return node_of(each) == self || !takes_writes(group, each) ||
-               report_of(group, each)->is_faulty || report_from(node_of(each)).is_avoided();
+               report_of(group, each)->is_faulty || report_of(group, each)->applied == 0 ||
+               report_from(node_of(each)).is_avoided();
     });
     return out;
 }
@@ -127,6 +165,7 @@ bool View::has_stalled(GroupId group) const {
 bool View::refuses_writes(GroupId group) const {
     return has_stalled(group) &&
            std::ranges::none_of(catalogue->shards.at(group).hosts, [&](ReplicaId each) {
+               if (each == catalogue->shards.at(group).arbiter) return false;
                const bool is_unknown = report_of(group, each) == nullptr;
                return is_unknown ? is_alive(node_of(each))
                                  : takes_writes(group, each) && report_of(group, each)->is_voter;

@@ -35,6 +35,8 @@ struct View {
     bool is_alive(NodeId node) const;
     // Returns whether they have arrived from the node, at least.
     bool is_heard(NodeId node) const;
+    // Returns a living node that has reported to reach this one, or 0.
+    NodeId relay_to(NodeId node) const;
     // Returns whether the node has little CPU time or memory left.
     bool is_hot(NodeId node) const;
     // Returns an empty report if the node has sent none.
@@ -47,6 +49,12 @@ struct View {
     const ReplicaReport* leader_of(GroupId group) const;
     // Returns the points of the shard, as its most advanced replica has reported them, or else 0.
     uint64_t points_of(GroupId group) const;
+    // For the new shard of a split: returns the replicas that have reported its first data.
+    Replicas with_first_data(GroupId group) const;
+    // Returns the last entry that all replicas with data have reported as applied.
+    uint64_t applied_by_all(GroupId group) const;
+    // Returns another node whose working replica has applied later entries, or 0.
+    NodeId ahead_of(GroupId group, uint64_t index) const;
     // Returns whether the replica is alive, and has reported that it is not stalled.
     bool takes_writes(GroupId group, ReplicaId replica) const;
     // Returns the wanted voters of other nodes that should lead rather than this one.

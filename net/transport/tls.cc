@@ -147,22 +147,27 @@ EVP_PKEY* derive_key(std::string_view secret) {
 }
 
 // Only the key matters. The handshake itself proves that the other end has the private key.
-int has_own_key(X509_STORE_CTX* chain, void* context) {
+int has_known_key(X509_STORE_CTX* chain, void* other) {
     const EVP_PKEY* theirs = X509_get0_pubkey(X509_STORE_CTX_get0_cert(chain));
-    const EVP_PKEY* own = SSL_CTX_get0_privatekey(static_cast<SSL_CTX*>(context));
-    if (theirs != nullptr && EVP_PKEY_eq(theirs, own) == 1) return 1;
+    const EVP_PKEY* own = SSL_get_privatekey(
+        static_cast<SSL*>(X509_STORE_CTX_get_ex_data(chain, SSL_get_ex_data_X509_STORE_CTX_idx())));
+    for (const EVP_PKEY* known : {own, static_cast<const EVP_PKEY*>(other)}) {
+        if (theirs != nullptr && known != nullptr && EVP_PKEY_eq(theirs, known) == 1) return 1;
+    }
     X509_STORE_CTX_set_error(chain, X509_V_ERR_CERT_UNTRUSTED);
     return 0;
 }
 
 }  // namespace
 
-Status Tls::share_secret(std::string_view secret) {
+Status Tls::share_secret(std::string_view secret, std::string_view other_secret) {
+    if (!other_secret.empty()) other_key_.reset(derive_key(other_secret), EVP_PKEY_free);
     GRAPE_ASSIGN(Context context, make_context(TLS_method()));
     const std::unique_ptr<EVP_PKEY, void (*)(EVP_PKEY*)> key(derive_key(secret), EVP_PKEY_free);
     const std::unique_ptr<X509, void (*)(X509*)> certificate(X509_new(), X509_free);
     X509* const own = certificate.get();
-    if (key == nullptr || own == nullptr || X509_set_pubkey(own, key.get()) != 1 ||
+    if (key == nullptr || own == nullptr || (!other_secret.empty() && other_key_ == nullptr) ||
+        X509_set_pubkey(own, key.get()) != 1 ||
         X509_gmtime_adj(X509_getm_notBefore(own), 0) == nullptr ||
         X509_gmtime_adj(X509_getm_notAfter(own), 0) == nullptr ||
         X509_sign(own, key.get(), nullptr) == 0 ||
@@ -171,7 +176,7 @@ Status Tls::share_secret(std::string_view secret) {
         return Status::make_internal("TLS: cannot make a certificate");
     }
     SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
-    SSL_CTX_set_cert_verify_callback(context.get(), has_own_key, context.get());
+    SSL_CTX_set_cert_verify_callback(context.get(), has_known_key, other_key_.get());
     const base::MutexLock lock(mutex_);
     context_.swap(context);
     return {};

@@ -22,7 +22,7 @@ ROOTS = ["request::Request", "net::raft::Entry", "net::raft::Header", "net::clus
          "net::cluster::Level", "net::cluster::Answer::Kind", "net::raft::Message::Type", "net::cluster::host::ShardReply",
          "net::cluster::host::Question", "net::cluster::host::Identity", "net::cluster::host::Traits",
          "net::cluster::gateway::RegionRule", "net::cluster::SplitStep",
-         "net::cluster::Ownership", "net::cluster::host::CopiedFile",
+         "net::cluster::Ownership", "net::cluster::host::CopiedFile", "net::cluster::Remains",
          "base::Cause"]
 DERIVED_VARIANT = r"struct (\w+) : (std::variant<.*>)"
 NAME = r"[A-Za-z_][\w:]*"

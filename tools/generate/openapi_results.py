@@ -84,13 +84,14 @@ FORMS: dict[str, Callable[[Json], Json]] = {
     "offsets": lambda _: about("Pair i consists of `ids[offsets_row[i]]` and `ids[offsets_col[i]]`.", record(
         offsets_row=array(COUNT), offsets_col=array(COUNT), scores=array(NUMBER), ids=array(ref("PointId")))),
     "shards": lambda _: record(
-        "resharding_operations placement",
+        "resharding_operations arbiters placement",
         peer_id=COUNT, shard_count=COUNT, local_shards=array(ref("ShardReplica")),
         remote_shards=array(ref("ShardReplica")),
         shard_transfers=array(record(**{"shard_id": COUNT, "from": COUNT, "to": COUNT,
                                         "sync": about("the source keeps its replica", FLAG)})),
         resharding_operations=array(record("shard_key region", uuid=TEXT, direction=words("up"), shard_id=COUNT,
                                            peer_id=COUNT, shard_key=ref("ShardKey"), region=COUNT)),
+        arbiters=array(record(shard_id=COUNT, peer_id=COUNT)),
         placement=record("key bounds using searches", by=words("range centroid"), key=TEXT,
                          bounds=array(either(NUMBER, TEXT)), using=TEXT,
                          searches=array(record(limit=COUNT, recall=NUMBER, regions=NUMBER)))),

@@ -409,7 +409,7 @@ Body run(const Context& context, const request::DatabaseInfo& request) {
     const std::shared_ptr<const View> view = context.host.view();
     info.collections = view->catalogue->names().size();
     for (const auto& [group, shard] : view->catalogue->shards) {
-        if (shard.parent == 0 && !is_staged(shard.collection))
+        if (shard.is_listed() && !is_staged(shard.collection))
             info.points += view->points_of(group);
     }
     return reply::ReplyBody(std::move(info));

@@ -1,5 +1,6 @@
 #include "net/cluster/gateway/context.h"
 
+#include <algorithm>
 #include <thread>
 
 #include "core/base/checksum.h"
@@ -14,14 +15,14 @@ std::vector<Outcome> Context::run(std::vector<Call> calls) const {
     if (!confirmation && (is_current || consistency.read == Level::eventual))
         confirmation = {0, {}, host.view()->catalogue->index};
     if (!confirmation) {
-        std::vector<Outcome> outcomes =
-            host.run_and_confirm(std::move(calls), std::min(timeout_ms(false), kUnavailableMs));
+        std::vector<Outcome> outcomes = host.run_and_confirm(
+            std::move(calls), std::min(timeout_ms(false), kUnavailableMs), consistency.cancelled);
         confirmation = std::move(outcomes.back());
         outcomes.pop_back();
         return outcomes;
     }
     if (calls.empty() || !confirmation->status.ok()) return {calls.size(), *confirmation};
-    return host.run(std::move(calls));
+    return host.run(std::move(calls), consistency.cancelled);
 }
 
 Status Context::confirm_catalogue() const {
@@ -53,10 +54,16 @@ Status Context::change_catalogue_once(const Command& command) const {
 }
 
 Status Context::wait_for_split() const {
-    constexpr uint64_t kPauseMs = 50;
-    if (++split_waits * kPauseMs > timeout_ms(false))
+    constexpr uint64_t kPauseMsMin = 5, kPauseMsMax = 50;
+    const bool is_first = split_since_ms == 0;
+    if (is_first) split_since_ms = link::monotonic_ms();
+    const uint64_t waited_ms = link::monotonic_ms() - split_since_ms;
+    if (waited_ms > timeout_ms(false))
         return Status::make_busy("a shard is being split; try again");
-    if (split_waits != 1) std::this_thread::sleep_for(std::chrono::milliseconds(kPauseMs));
+    if (!is_first) {
+        std::this_thread::sleep_for(
+            std::chrono::milliseconds(std::clamp(waited_ms / 8, kPauseMsMin, kPauseMsMax)));
+    }
     return host.latest_catalogue(kUnavailableMs).status();
 }
 

@@ -30,6 +30,8 @@ struct Consistency {
     uint64_t arrival = 0;
     // The collections that had no shard keys when the server translated the request.
     std::span<const std::string> without_keys = {};
+    // Unless this is null, another thread sets it to end a read.
+    const std::atomic<bool>* cancelled = nullptr;
 };
 
 struct Context {
@@ -58,8 +60,8 @@ struct Context {
 
     // For the writes to shards. Each shard gets at most one that succeeds, until this is cleared.
     mutable std::string idempotency_key = request.write.idempotency_key;
-    mutable bool is_repeated = false;  // a shard has known the key
-    mutable uint64_t split_waits = 0;
+    mutable bool is_repeated = false;     // a shard has known the key
+    mutable uint64_t split_since_ms = 0;  // when the request first met a split
     // The result of confirm_catalogue(), and the index of the catalogue that it has confirmed.
     mutable std::optional<Outcome> confirmation = std::nullopt;
     // For the replies of shards, which are merged here.

@@ -1,5 +1,7 @@
 #include "net/cluster/gateway/gateway.h"
 
+#include <algorithm>
+
 #include "core/base/check.h"
 #include "core/engine/read/reply_size.h"
 #include "net/cluster/gateway/changes.h"
@@ -149,10 +151,22 @@ struct Dispatch {
     }
 };
 
+// The old shard of a split or a restore lacks what the client has written to the new one.
+bool has_seen_newer_shard(const Context& context) {
+    if (context.consistency.read != Level::session) return false;
+    const std::shared_ptr<const Catalogue> catalogue = context.host.view()->catalogue;
+    return std::ranges::any_of(context.consistency.session, [&catalogue](const auto& each) {
+        const Shard* shard = catalogue->find_shard(each.first);
+        return shard == nullptr ? each.first > catalogue->last_serial
+                                : shard->parent != 0 || is_staged(shard->collection);
+    });
+}
+
 // A read begins with the catalogue that this node has, so that its first messages can confirm it.
 Body run_with_current_catalogue(const Dispatch& dispatch) {
     const Context& context = dispatch.context;
-    if (!engine::is_read(context.request)) GRAPE_TRY(context.confirm_catalogue());
+    if (!engine::is_read(context.request) || has_seen_newer_shard(context))
+        GRAPE_TRY(context.confirm_catalogue());
     const uint64_t used_index = context.host.view()->catalogue->index;
     Body body = std::visit(dispatch, context.request.body);
     const bool is_local = std::holds_alternative<request::DatabaseInfo>(context.request.body);

@@ -4,6 +4,8 @@
 #include <thread>
 
 #include "net/cluster/gateway/sharded.h"
+#include "net/cluster/host/founding.h"
+#include "net/cluster/host/transfer.h"
 
 namespace grape::net::cluster::gateway {
 
@@ -58,7 +60,7 @@ Status fill_temporary(const host::Host& host, Temporary& copy, const UseDatabase
 }
 
 // `create` makes the staged collection of its context. `check` may be empty, and runs last.
-Status stage_and_finish(host::Host& host, const Temporary& copy, const std::string& name,
+Status stage_and_finish(host::Host& host, const Place& source, const std::string& name,
                         const reply::CollectionInfo& info, FinishRestore finish,
                         const std::function<Status(const Context&)>& create,
                         const std::function<Status()>& check = {}) {
@@ -69,7 +71,7 @@ Status stage_and_finish(host::Host& host, const Temporary& copy, const std::stri
     const Place cluster = place_of(host, staged);
     Status filled = create({host, staged, request});
     if (filled.ok()) filled = create_indexes(info, name, cluster);
-    if (filled.ok()) filled = copy_points(host, copy.place(), name, cluster);
+    if (filled.ok()) filled = copy_points(host, source, name, cluster);
     if (filled.code() == base::Code::unknown_outcome || filled.code() == base::Code::not_found)
         return Status::make_busy("the restore has changed nothing: ", filled.message());
     GRAPE_TRY(filled);
@@ -150,7 +152,7 @@ Status replace_shard_by(host::Host& host, const Temporary& copy, const std::stri
         return Status::make_conflict("the settings were changed during the restore; try again");
     };
     return stage_and_finish(
-        host, copy, name, info, {0, {}, group, shard.splits},
+        host, copy.place(), name, info, {0, {}, group, shard.splits},
         [&](const Context& context) { return stage_shard(context, create, shard); }, check);
 }
 
@@ -170,7 +172,76 @@ Status overwrite_shard(host::Host& host, const Temporary& copy, const std::strin
     });
 }
 
+Status stage_collection(host::Host& host, const Defaults& defaults, const std::string& name,
+                        const Place& source, const std::function<Status()>& check = {}) {
+    GRAPE_ASSIGN(const auto info, get_from(source, request::GetCollection{name}));
+    GRAPE_ASSIGN(const auto create, creation_like(info, name));
+    GRAPE_ASSIGN(const auto found, get_from(source, request::GetAliases{name}));
+    const Sample sample = {source, name};
+    FinishRestore finish;
+    for (const reply::Alias& each : found.aliases) finish.aliases.push_back(each.first);
+    const auto stage = [&](const Context& context) {
+        return create_collection(context, create, defaults, &sample).status();
+    };
+    return stage_and_finish(host, source, name, info, finish, stage, check);
+}
+
+// A snapshot from before a split also has the points of the other half, which are left out. One
+// without any point of the shard is from another shard.
+Status keep_own_points(const Temporary& copy, const std::string& name, const Shard& shard,
+                       const std::function<bool(const PointId&, uint32_t, uint32_t)>& is_in,
+                       uint32_t end_slot) {
+    std::optional<PointId> other;
+    bool has_own = false, has_stranger = false;
+    GRAPE_TRY(visit_ids(copy.place(), name, [&](std::vector<PointId> ids) -> Status {
+        has_own |= 0 != std::erase_if(ids, [&](const PointId& id) {
+                       return is_in(id, shard.first_slot, end_slot);
+                   });
+        for (const PointId& id : ids) {
+            if (!has_stranger) other = id;
+            has_stranger |= !is_in(id, shard.root_first_slot, shard.root_end_slot);
+        }
+        if (ids.empty() || has_stranger) return {};
+        return copy.place()(request::DeletePoints{name, {std::move(ids)}}).status();
+    }));
+    if (!other || (has_own && !has_stranger)) return {};
+    return Status::make_invalid("snapshot: has the point ", other->to_string(),
+                                ", which belongs to another shard");
+}
+
 }  // namespace
+
+Status take_over_database(host::Host& host, const Defaults& defaults) {
+    const host::Options& options = host.options();
+    const base::Path path = options.directory / host::kSingleFolder;
+    if (!base::exists(path / "GRAPE")) return {};
+    GRAPE_TRY(host::adopt_key(path, options));
+    Temporary old(host);
+    GRAPE_TRY(old.open(path));
+    const Place source = [&](request::RequestBody body) -> Result<reply::Reply> {
+        if (options.is_stopping()) return Status::make_cancelled("stopped while collections moved");
+        return old.place()(std::move(body));
+    };
+    GRAPE_ASSIGN(const auto list, get_from(source, request::GetCollections{}));
+    for (const std::string& name : list.names) {
+        const auto check = [&]() -> Status {
+            GRAPE_ASSIGN(const auto catalogue, host.latest_catalogue(kUnavailableMs));
+            if (catalogue->format < 5) return needs_upgrade();
+            if (!catalogue->resolve(name).ok()) return {};
+            return Status::make_exists("the cluster has '", name,
+                                       "' already; delete it there or in ", path,
+                                       ", and start again");
+        };
+        base::log(options.logger, base::LogLevel::info,
+                  base::cat("moving '", name, "' into shards"));
+        GRAPE_TRY(check());
+        GRAPE_TRY(stage_collection(host, defaults, name, source, check));
+        GRAPE_TRY(old.place()(request::DeleteCollection{name}).status());
+        GRAPE_TRY(old.database->sync());
+    }
+    GRAPE_TRY(old.database->close());
+    return base::rename_directory(path, old.path);
+}
 
 Status restore_collection(host::Host& host, const Defaults& defaults, const std::string& name,
                           const UseDatabase& fill) {
@@ -182,17 +253,10 @@ Status restore_collection(host::Host& host, const Defaults& defaults, const std:
     }
     Temporary copy(host);
     GRAPE_TRY(fill_temporary(host, copy, fill));
+    if (can_stage) return stage_collection(host, defaults, name, copy.place());
     GRAPE_ASSIGN(const auto info, get_from(copy.place(), request::GetCollection{name}));
     GRAPE_ASSIGN(const auto create, creation_like(info, name));
     const Sample sample = {copy.place(), name};
-    if (can_stage) {
-        GRAPE_ASSIGN(const auto found, get_from(copy.place(), request::GetAliases{name}));
-        FinishRestore finish;
-        for (const reply::Alias& each : found.aliases) finish.aliases.push_back(each.first);
-        return stage_and_finish(host, copy, name, info, finish, [&](const Context& context) {
-            return create_collection(context, create, defaults, &sample).status();
-        });
-    }
     GRAPE_ASSIGN(const Place cluster, create_in_cluster(host, defaults, create, sample));
     Status copied = create_indexes(info, name, cluster);
     if (copied.ok()) copied = copy_points(host, copy.place(), name, cluster);
@@ -210,19 +274,16 @@ Status restore_shard(host::Host& host, const std::string& name, uint64_t shard_i
         return Status::make_unsupported("shard_id: points move between the shards of this ",
                                         "collection, so restore all of it");
     }
-    const auto belongs = [&, end = catalogue->end_slot(shard)](const PointId& id) {
+    const auto is_in = [&](const PointId& id, uint32_t first_slot, uint32_t end_slot) {
         const uint32_t slot = host::slot_of(id);
-        return slot >= shard.first_slot && slot < end &&
+        return slot >= first_slot && slot < end_slot &&
                (!whole.has_keys || request::tag_in(id) == shard.key);
     };
+    const uint32_t end = catalogue->end_slot(shard);
+    const auto belongs = [&](const PointId& id) { return is_in(id, shard.first_slot, end); };
     Temporary copy(host);
     GRAPE_TRY(fill_temporary(host, copy, fill));
-    GRAPE_TRY(visit_ids(copy.place(), name, [&](const std::vector<PointId>& ids) {
-        const auto other = std::ranges::find_if_not(ids, belongs);
-        if (other == ids.end()) return Status();
-        return Status::make_invalid("snapshot: has the point ", other->to_string(),
-                                    ", which belongs to another shard");
-    }));
+    GRAPE_TRY(keep_own_points(copy, name, shard, is_in, end));
     if (catalogue->format < 5) {
         return overwrite_shard(host, copy, name,
                                place_of(host, {.first_shard = whole.shards.front()}), belongs);

@@ -15,6 +15,9 @@ namespace grape::net::cluster::gateway {
 // aliases that are free.
 base::Status restore_collection(host::Host& host, const Defaults& defaults, const std::string& name,
                                 const UseDatabase& fill);
+// Moves the collections of the single server that has become this node into the cluster, and
+// deletes its database. Does nothing if there is none.
+base::Status take_over_database(host::Host& host, const Defaults& defaults);
 // Replaces the points of a shard by those that `fill` writes.
 base::Status restore_shard(host::Host& host, const std::string& name, uint64_t shard_id,
                            const UseDatabase& fill);

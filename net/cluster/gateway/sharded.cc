@@ -203,8 +203,9 @@ Status Sharded::missing_group(Level level) const {
 
 // A read with Level::session needs no majority.
 std::vector<Outcome> Sharded::run(std::vector<Call> calls, Level level) const {
-    return level == Level::session ? context_.host.run(std::move(calls))
-                                   : context_.run(std::move(calls));
+    return level == Level::session
+               ? context_.host.run(std::move(calls), context_.consistency.cancelled)
+               : context_.run(std::move(calls));
 }
 
 // Short reads of this node's replicas run on this thread, which saves encoding and other threads.
@@ -213,9 +214,11 @@ void Sharded::run_here(std::vector<Errand>& errands, Level level, bool is_check)
     std::vector<std::pair<Errand*, std::shared_ptr<const host::ShardData>>> own;
     std::vector<Call> barriers;
     for (Errand& each : errands) {
-        const auto data = context_.host.shards().find(
-            replica_on(catalogue_->shards.at(each.group).settled, self));
+        const Shard& shard = catalogue_->shards.at(each.group);
+        const auto data = context_.host.shards().find(replica_on(shard.settled, self));
         if (data == nullptr || (errands.size() > 1 && !data->reads_quickly())) return;
+        // A half of a split may still lack writes of its parent.
+        if (shard.fork_index != 0 && data->visible_index() < shard.fork_index) return;
         own.emplace_back(&each, data);
         const Level needed = level_for(each.group, level);
         const uint64_t seen = context_.consistency.session[each.group];
@@ -229,7 +232,7 @@ void Sharded::run_here(std::vector<Errand>& errands, Level level, bool is_check)
             return;
     }
     for (const auto& [errand, data] : own) {
-        errand->reply = data->read(errand->request, is_check);
+        errand->reply = data->read(errand->request, is_check, context_.consistency.cancelled);
         const std::optional<uint64_t> index = data->visible_index();
         index && errand->reply ? note_seen(errand->group, level, *index) : errand->reply.reset();
     }

@@ -50,9 +50,9 @@ Temporary::~Temporary() {
     base::remove_tree(path);
 }
 
-Status Temporary::open() {
+Status Temporary::open(const base::Path& other) {
     engine::OpenOptions options;
-    options.path = path;
+    options.path = other.empty() ? path : other;
     options.key = key;
     options.background = false;
     options.memory_bytes_max = memory_bytes_max;

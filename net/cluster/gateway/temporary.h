@@ -17,7 +17,8 @@ class Temporary {
     Temporary(const Temporary&) = delete;
     Temporary& operator=(const Temporary&) = delete;
 
-    base::Status open();
+    // With `other`, opens that database instead, which is not deleted.
+    base::Status open(const base::Path& other = {});
     Place place() const;
 
     const base::Path path;

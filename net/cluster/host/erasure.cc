@@ -21,8 +21,8 @@ constexpr uint64_t kWaitMs = 10'000, kPauseMs = 50;
 constexpr uint64_t kEraseTimeoutMs = uint64_t{6} * 3600 * 1000;
 
 Status wait_until(const Host& host, std::string_view obstacle,
-                  const std::function<Result<bool>()>& is_done) {
-    for (uint64_t waited_ms = 0; waited_ms < kWaitMs; waited_ms += kPauseMs) {
+                  const std::function<Result<bool>()>& is_done, uint64_t wait_ms = kWaitMs) {
+    for (uint64_t waited_ms = 0; waited_ms < wait_ms; waited_ms += kPauseMs) {
         GRAPE_TRY(host.check_running());
         GRAPE_ASSIGN(const bool done, is_done());
         if (done) return {};
@@ -109,6 +109,11 @@ Result<AskToErase> Host::catch_up_everywhere() {
 }
 
 Status Host::erase_deleted() {
+    const auto is_retired = [](const auto& each) { return each.second.is_retired; };
+    GRAPE_TRY(wait_until(
+        *this, "a shard that was split is not deleted yet",
+        [&] { return Result<bool>(std::ranges::none_of(view()->catalogue->shards, is_retired)); },
+        kRetiredMs + kWaitMs));
     GRAPE_ASSIGN(const std::shared_ptr<const Catalogue> before, latest_catalogue(kWaitMs));
     GRAPE_ASSIGN(const AskToErase wanted, catch_up_everywhere());
     std::map<NodeId, uint64_t> marks;
@@ -158,12 +163,15 @@ Result<uint64_t> Host::erase_here(const AskToErase& wanted) {
     return mark;
 }
 
-Result<uint64_t> Host::wait_for_copies() const {
+Result<uint64_t> Host::wait_for_copies() {
     const base::Path scratch = options_.directory / "scratch";
     if (view() == nullptr) return Status::make_busy("it is not a member of this cluster");
     GRAPE_TRY(wait_until(*this, "it is making a copy of a shard", [&]() -> Result<bool> {
+        shards_.delete_unfinished();
+        GRAPE_ASSIGN(const auto parts,
+                     base::list_directory(options_.directory / "copies", nullptr));
         GRAPE_ASSIGN(const auto names, base::list_directory(scratch, nullptr));
-        return names.empty();
+        return names.empty() && parts.empty();
     }));
     GRAPE_TRY(base::sync_directory(scratch, nullptr));
     return shards_.fetch_mark();

@@ -1,10 +1,11 @@
-// Makes a node with a new directory a member of a cluster. Not thread-safe: runs once, at the
-// start.
+// Makes a node a member of a cluster: with a new directory, with that of a single server, or after
+// the loss of a majority. Not thread-safe: runs once, at the start.
 #pragma once
 
 #include "net/cluster/host/options.h"
 #include "net/cluster/host/questions.h"
 #include "net/cluster/link/network.h"
+#include "net/cluster/revival.h"
 
 namespace grape::net::cluster::host {
 
@@ -27,5 +28,15 @@ base::Result<Contact> contact(link::Network& network, const std::string& address
 // address. Returns Code::not_found if nothing does, and Code::invalid if it can never join.
 base::Result<NodeRecord> check_joiner(link::Network& network, const Catalogue& catalogue,
                                       uint64_t key, const std::string& address);
+
+// The folder of a node that has the database of a single server, until its collections have moved.
+inline constexpr std::string_view kSingleFolder = "single";
+// Moves the database in the directory of the node to that folder.
+base::Status set_database_aside(const Options& options);
+
+// For a member whose catalogue has some of `options.lost_nodes`. Waits for the other survivors, and
+// returns the catalogue to go on with. The survivor with the lowest id makes it, and reports what
+// may be missing in its log and in the file `recovery.txt`.
+base::Result<Catalogue> outlive(link::Network& network, const Options& options, const Remains& own);
 
 }  // namespace grape::net::cluster::host

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <thread>
 
+#include "core/base/checksum.h"
 #include "core/base/nomem.h"
 #include "core/base/random.h"
 #include "net/cluster/host/founding.h"
@@ -22,7 +23,7 @@ namespace {
 
 constexpr uint64_t kInspectEveryMs = 1000;
 constexpr uint64_t kInspectionsPerExpiry = 15;
-constexpr uint64_t kAnnounceTimeoutMs = 1000, kAddNodeTimeoutMs = 10'000;
+constexpr uint64_t kAnnounceTimeoutMs = 1000, kAddNodeTimeoutMs = 10'000, kMoveNodeTimeoutMs = 2000;
 constexpr uint64_t kNewMs = 3'600'000;
 
 // A file that only takes up space, so that a node can start on a full disk and delete a collection.
@@ -150,6 +151,19 @@ class Host::Answerer {
         return copy_->read(part);
     }
 
+    Result<bool> answer(const AskIfSame& wanted) const {
+        GRAPE_ASSIGN(const std::string bytes, answer(wanted.part));
+        return base::checksum(bytes) == wanted.checksum;
+    }
+
+    Result<Remains> answer(const AskRemains& wanted) const {
+        const base::MutexLock lock(host_.mutex_);
+        if (host_.remains_ && host_.remains_->catalogue.cluster_id == wanted.cluster_id &&
+            std::ranges::equal(wanted.lost_nodes, host_.options_.lost_nodes))
+            return *host_.remains_;
+        return Status::make_busy(host_.remains_ ? "it has other lost nodes" : "it is running");
+    }
+
     Result<uint64_t> answer(const AskToErase& wanted) const { return host_.erase_here(wanted); }
     Result<uint64_t> answer(AskIfErased) const { return host_.wait_for_copies(); }
 
@@ -162,7 +176,7 @@ class Host::Answerer {
 
 Host::Host(Options options)
     : options_(std::move(options)),
-      network_({options_.host, options_.token, options_.port,
+      network_({options_.host, options_.token, options_.other_token, options_.port,
                 [this](const std::string& address) { return Answerer(*this, address); },
                 [this](NodeId from, std::vector<Message> messages) {
                     if (has_failed_) return;
@@ -196,12 +210,15 @@ void Host::end_all_calls() {
 }
 
 bool Host::is_node_directory(const base::Path& directory) {
-    return base::exists(directory / "log/GRAPE");
+    return base::exists(directory / "log/GRAPE") ||
+           base::exists(directory / kSingleFolder / "GRAPE");
 }
 
 Status Host::open_directory() {
+    if (base::exists(options_.directory / "GRAPE")) GRAPE_TRY(set_database_aside(options_));
     GRAPE_ASSIGN(const auto names, storage::directory::list_visible(options_.directory, nullptr));
-    if (!names.empty() && std::ranges::count(names, "log") == 0) {
+    if (!names.empty() && std::ranges::count(names, "log") == 0 &&
+        !is_node_directory(options_.directory)) {
         return Status::make_invalid(options_.directory,
                                     ": is not empty and not the directory of a node");
     }
@@ -210,10 +227,44 @@ Status Host::open_directory() {
     GRAPE_TRY(base::make_directory(options_.directory, nullptr));
     if (!check_room(options_.directory, 0).ok())
         GRAPE_TRY(base::remove_file(ballast_path(options_), nullptr));
+    GRAPE_TRY(adopt_key(options_.directory / "log", options_));
     GRAPE_ASSIGN(log_, LogStore::open(options_.directory / "log", options_.logger, options_.key,
                                       memory().log_buffer_bytes()));
     GRAPE_ASSIGN(options_.directory, options_.directory.bind("log/GRAPE"));
     return {};
+}
+
+Status Host::outlive_lost_nodes(StoredNode& stored) {
+    const Catalogue& catalogue = stored.catalogue;
+    const auto is_pending = [&catalogue](NodeId id) {
+        return catalogue.nodes.contains(id) || id > catalogue.last_node;
+    };
+    if (std::ranges::none_of(options_.lost_nodes, is_pending)) return {};
+    Remains own = remains_of(stored);
+    for (const auto& [id, log] : stored.logs) {
+        uint64_t& wall_ms = own.replicas.at(id).last_write_ms;
+        for (auto each = log.entries.rbegin(); each != log.entries.rend() && wall_ms == 0; ++each) {
+            const auto write = decode_request(each->command ? *each->command : "");
+            if (write.ok()) wall_ms = write->wall_ms;
+        }
+    }
+    {
+        const base::MutexLock lock(mutex_);
+        remains_ = own;
+    }
+    if (network_.port() == 0) GRAPE_TRY(network_.start());
+    GRAPE_ASSIGN(Catalogue next, outlive(network_, options_, own));
+    if (next.cluster_id != catalogue.cluster_id) stored.catalogue = std::move(next);
+    GRAPE_TRY(log_->become_member(stored.id, stored.catalogue));
+    const base::MutexLock lock(mutex_);
+    remains_.reset();
+    return {};
+}
+
+Locator::Hooks Host::locator_hooks() {
+    return {[this] { return view(); },
+            [this](const MoveNode& move) { change_catalogue(move, kMoveNodeTimeoutMs); },
+            [this](raft::Data catalogue) { events_.put(Learned{std::move(catalogue)}); }};
 }
 
 Status Host::start() {
@@ -230,21 +281,32 @@ Status Host::start() {
         GRAPE_TRY(log_->become_member(stored.id, stored.catalogue));
     }
     GRAPE_TRY(shards_.open(stored));
+    GRAPE_TRY(outlive_lost_nodes(stored));
+    if (const Batch changes = follow_revival(stored); !changes.empty()) {
+        GRAPE_TRY(log_->write({&changes, 1}));
+        for (const ReplicaId each : changes.dropped) shards_.drop(each);
+    }
+    shards_.follow(std::make_shared<const Catalogue>(stored.catalogue), stored.id);
     GRAPE_ASSIGN(const uint64_t seed, base::random_id());
     GRAPE_ASSIGN(const uint64_t random, base::random_id());
     last_call_ = random >> 1;
-    const auto own = stored.catalogue.nodes.find(stored.id);
-    network_.set_identity(stored.catalogue.cluster_id, stored.id,
-                          own == stored.catalogue.nodes.end() ? "" : own->second.address);
+    const NodeId self = stored.id;
+    network_.set_identity(stored.catalogue.cluster_id, self, "");
     memory().limit_logs(options_.node.log);
     node_ = std::make_unique<Node>(std::move(stored), options_.node, seed, monotonic_ms());
     publish_view();
     // A member must not answer before it has its view: a new founder would think that there is no
     // cluster yet.
     if (network_.port() == 0) GRAPE_TRY(network_.start());
+    const Catalogue& catalogue = *node_->view().catalogue;
+    const auto own = catalogue.nodes.find(self);
+    const std::string address =
+        own == catalogue.nodes.end() ? "" : locator_.own_address(own->second);
+    network_.set_identity(catalogue.cluster_id, self, address);
     GRAPE_TRY(log_thread_.start("grape-log", [this] { run_log(); }));
-    journal_.check_address(node_->view());
-    return node_thread_.start("grape-node", [this] { run_node(); });
+    journal_.check_address(node_->view(), address);
+    GRAPE_TRY(node_thread_.start("grape-node", [this] { run_node(); }));
+    return locator_.start(address);
 }
 
 // The last pause lets the last messages leave.
@@ -270,11 +332,12 @@ Status Host::stop() {
     }
     shards_.interrupt();
     journal_.close();
+    locator_.stop();
     network_.stop();
     return shards_.stop();
 }
 
-std::vector<Outcome> Host::run(std::vector<Call> calls) {
+std::vector<Outcome> Host::run(std::vector<Call> calls, const std::atomic<bool>* cancelled) {
     Caller caller;
     caller.first_call = last_call_.fetch_add(calls.size()) + 1;
     caller.outcomes.resize(calls.size());
@@ -290,6 +353,10 @@ std::vector<Outcome> Host::run(std::vector<Call> calls) {
     }
     step_here();
     const base::MutexLock lock(mutex_);
+    while (caller.missing != 0 && cancelled != nullptr && !*cancelled)
+        caller.done.wait_for(mutex_, std::chrono::milliseconds(kTickMs));
+    for (size_t i = 0; caller.missing != 0 && cancelled != nullptr && i < calls.size(); ++i)
+        events_.put(Cancel{caller.first_call + i});
     while (caller.missing != 0) caller.done.wait(mutex_);
     return std::move(caller.outcomes);
 }
@@ -338,10 +405,11 @@ Result<OwnTasks::Ticket> Host::begin_task(const std::string& collection, bool is
                : set;
 }
 
-std::vector<Outcome> Host::run_and_confirm(std::vector<Call> calls, uint64_t timeout_ms) {
+std::vector<Outcome> Host::run_and_confirm(std::vector<Call> calls, uint64_t timeout_ms,
+                                           const std::atomic<bool>* cancelled) {
     const uint64_t now = last_mark_;
     calls.push_back({0, kMetadataGroup, Level::linearizable, nullptr, timeout_ms, 0, view()->self});
-    std::vector<Outcome> outcomes = run(std::move(calls));
+    std::vector<Outcome> outcomes = run(std::move(calls), cancelled);
     const base::MutexLock lock(mutex_);
     if (outcomes.back().status.ok() && now > confirmed_mark_) confirmed_mark_ = now;
     return outcomes;
@@ -425,6 +493,7 @@ void Host::carry_out(Effects effects) {
         publish_view();  // before any node is told that this one has the catalogue
         network_.forget_removed(catalogue);
         shards_.follow(node_->view().catalogue, node_->view().self);
+        shards_.follow_splits(node_->view());
     }
     for (const ReplicaKey each : effects.outdated) journal_.note_outdated(catalogue, each);
     // Jobs come first: a replica must get none after its deletion is stored.
@@ -439,7 +508,7 @@ void Host::carry_out(Effects effects) {
     for (auto& [to, message] : effects.messages) {
         const auto node = catalogue.nodes.find(to);
         if (node != catalogue.nodes.end())
-            network_.send(to, node->second.address, std::move(message));
+            network_.send(to, locator_.address_of(to, node->second), std::move(message));
     }
     const base::MutexLock lock(mutex_);
     for (Outcome& each : effects.outcomes) end_call(std::move(each));
@@ -462,20 +531,23 @@ void Host::inspect_shards(uint64_t now_ms) {
     if (has_room && inspections_ % kInspectionsPerExpiry == 1) make_ballast(options_);
     journal_.note_sought(check_not_sought());
     shards_.resume();
-    shards_.delete_old_forks(view);
+    shards_.follow_splits(view);
     Used used = {meter_.measure(options_.directory, now_ms)};
     used.usage.is_short |= !has_room;
     for (const auto& [group, shard] : view.catalogue->shards) {
         const Replica* replica = node_->find_replica(group);
-        if (replica == nullptr || group == kMetadataGroup) continue;
+        if (replica == nullptr || group == kMetadataGroup || replica->is_arbiter()) continue;
         const ReplicaReport report = replica->report();
+        const Halved halves = shards_.halves_of({group, report.id});
+        if (halves.child != report.halved_for || halves.has_failed != report.cannot_halve)
+            events_.put(halves);
         const std::shared_ptr<const ShardData> data = shards_.find(report.id);
         if (const uint64_t busy_us = data == nullptr ? 0 : data->take_busy_us(); busy_us != 0)
             used.busy_us[group] = busy_us;
         const bool is_stalled = !has_room || !shards_.failure_of(report.id).ok();
         if (is_stalled != report.is_stalled) events_.put(Stalled{{group, report.id}, is_stalled});
         const bool looks_for_expired = is_time_for_expiry && report.is_leader;
-        if (looks_for_expired || report.measured.index != report.applied)
+        if (replica->has_data() && (looks_for_expired || report.measured.index != report.applied))
             shards_.inspect({group, report.id}, looks_for_expired);
         note_trust(group);
     }

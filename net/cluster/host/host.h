@@ -8,12 +8,14 @@
 #include "core/base/thread.h"
 #include "net/cluster/host/journal.h"
 #include "net/cluster/host/large_writes.h"
+#include "net/cluster/host/locator.h"
 #include "net/cluster/host/log_store.h"
 #include "net/cluster/host/mailbox.h"
 #include "net/cluster/host/meter.h"
 #include "net/cluster/host/own_tasks.h"
 #include "net/cluster/host/shards.h"
 #include "net/cluster/host/write_gate.h"
+#include "net/cluster/revival.h"
 
 namespace grape::net::cluster::host {
 
@@ -30,8 +32,8 @@ class Host {
     base::Status stop();
 
     // Runs the calls at the same time, and returns their outcomes in the same order. Sets their
-    // ids.
-    std::vector<Outcome> run(std::vector<Call> calls);
+    // ids. If another thread sets `cancelled`, reads end with Code::cancelled.
+    std::vector<Outcome> run(std::vector<Call> calls, const std::atomic<bool>* cancelled = nullptr);
     // Runs a command of the metadata group. The outcome has the status of the command. If it
     // succeeds, all nodes that can be reached have the new catalogue.
     Outcome change_catalogue(const Command& command, uint64_t timeout_ms);
@@ -41,7 +43,8 @@ class Host {
     bool is_current(uint64_t mark) const { return mark <= confirmed_mark_; }
     // Like run(), with a last outcome for a call that makes all earlier marks current. That call
     // shares the messages of the others where it can.
-    std::vector<Outcome> run_and_confirm(std::vector<Call> calls, uint64_t timeout_ms);
+    std::vector<Outcome> run_and_confirm(std::vector<Call> calls, uint64_t timeout_ms,
+                                         const std::atomic<bool>* cancelled = nullptr);
     // Waits until this node has all earlier changes of the catalogue.
     base::Result<std::shared_ptr<const Catalogue>> latest_catalogue(uint64_t timeout_ms);
     // Returns null before the node is a member.
@@ -81,6 +84,8 @@ class Host {
     class Moment;
 
     base::Status open_directory();
+    base::Status outlive_lost_nodes(StoredNode& stored);
+    Locator::Hooks locator_hooks();
     void run_node();
     void step_here();
     void step(bool ticks) GRAPE_REQUIRES(node_mutex_);
@@ -94,7 +99,7 @@ class Host {
     void run_log();
     base::Result<AskToErase> catch_up_everywhere();
     base::Result<uint64_t> erase_here(const AskToErase& wanted);
-    base::Result<uint64_t> wait_for_copies() const;
+    base::Result<uint64_t> wait_for_copies();
     void end_call(Outcome outcome) GRAPE_REQUIRES(mutex_);
 
     Options options_;  // constant once the directory is open
@@ -106,6 +111,7 @@ class Host {
     OwnTasks own_tasks_;
     link::Network network_;
     Shards shards_;
+    Locator locator_{options_, network_, locator_hooks()};
     base::Mutex node_mutex_;  // while the node runs, it guards the next six members
     bool is_running_ = false;
     std::unique_ptr<Node> node_;
@@ -123,6 +129,7 @@ class Host {
 
     mutable base::Mutex mutex_;
     std::shared_ptr<const View> view_ GRAPE_GUARDED_BY(mutex_);
+    std::optional<Remains> remains_ GRAPE_GUARDED_BY(mutex_);  // while it waits for a revival
     std::map<CallId, Caller*> callers_ GRAPE_GUARDED_BY(mutex_);
     bool is_stopped_ GRAPE_GUARDED_BY(mutex_) = false;
 };

@@ -7,26 +7,12 @@ namespace grape::net::cluster::host {
 
 using base::LogLevel;
 
-namespace {
-
-std::string name_of(const Catalogue& catalogue, GroupId group) {
-    const Shard* shard = catalogue.find_shard(group);
-    if (shard == nullptr || group == kMetadataGroup) return "the catalogue";
-    const auto numbered = catalogue.numbered_shards(shard->collection);
-    for (const auto& [id, each] : numbered.ok() ? *numbered : std::map<uint64_t, GroupId>()) {
-        if (each == group) return base::cat("shard ", id, " of '", shard->collection, "'");
-    }
-    return base::cat("a shard of '", shard->collection, "'");
-}
-
-}  // namespace
-
 void Journal::note_data(const View& view, const ReplicaReport& own) {
     const Catalogue& catalogue = *view.catalogue;
     if (!own.is_faulty && faulty_.erase(own.group) != 0)
         write(LogLevel::info, "replica ", own.id, " was copied again");
     if (own.is_faulty && faulty_.insert(own.group).second) {
-        write(LogLevel::error, "replica ", own.id, " of ", name_of(catalogue, own.group),
+        write(LogLevel::error, "replica ", own.id, " of ", catalogue.name_of(own.group),
               " differs from its log or from the other replicas; if another one is sound, it is ",
               "not read until it has been copied again");
     }
@@ -39,24 +25,27 @@ void Journal::note_data(const View& view, const ReplicaReport& own) {
         list += base::cat("; ", each, " has ", report->measured.points, " points",
                           report->is_faulty ? " and is faulty" : "");
     }
-    write(LogLevel::error, "the replicas of ", name_of(catalogue, own.group), " differ", list);
+    write(LogLevel::error, "the replicas of ", catalogue.name_of(own.group), " differ", list);
 }
 
 void Journal::note_outdated(const Catalogue& catalogue, ReplicaKey replica) const {
-    write(LogLevel::error, "replica ", replica.id, " of ", name_of(catalogue, replica.group),
+    write(LogLevel::error, "replica ", replica.id, " of ", catalogue.name_of(replica.group),
           " has gone back in time, and gets its writes again; was node ", node_of(replica.id),
           " started from an older copy of its directory?");
 }
 
-void Journal::check_address(const View& view) const {
+void Journal::check_address(const View& view, const std::string& named) const {
     const auto own = view.catalogue->nodes.find(view.self);
     if (own == view.catalogue->nodes.end()) return;
     const std::string& known = own->second.address;
-    const bool is_other = !options_.address.empty() && options_.address != known;
-    if (!is_other && known.ends_with(base::cat(':', network_.port()))) return;
-    write(LogLevel::warning, "other nodes look for this one at ", known, ", but it has the ",
-          is_other ? "address " + options_.address : base::cat("port ", network_.port()),
-          "; to change that, join with an empty directory");
+    if (named != known) {
+        write(LogLevel::warning, "other nodes look for this one at ", known, "; they will use ",
+              named, " if only that address reaches it");
+    } else if (!known.ends_with(base::cat(':', network_.port()))) {
+        write(LogLevel::warning, "other nodes look for this one at ", known,
+              ", but it has the port ", network_.port(),
+              "; to change that, set cluster.p2p.address");
+    }
 }
 
 void Journal::note(const View& view) {
@@ -80,6 +69,8 @@ void Journal::note_catalogue(const Catalogue& before, const Catalogue& now) cons
             write(LogLevel::info, "node ", id, " has joined at ", node.address);
         } else if (node.is_leaving && !old->second.is_leaving) {
             write(LogLevel::info, "node ", id, " is leaving");
+        } else if (node.address != old->second.address) {
+            write(LogLevel::info, "node ", id, " has moved to ", node.address);
         }
     }
     for (const auto& [id, node] : before.nodes) {
@@ -87,7 +78,9 @@ void Journal::note_catalogue(const Catalogue& before, const Catalogue& now) cons
     }
     for (const auto& [group, shard] : before.shards) {
         const Shard* later = now.find_shard(group);
-        if (shard.parent == 0 || (later != nullptr && later->parent != 0)) continue;
+        if (shard.parent == 0 || before.shards.at(shard.parent).child != group ||
+            (later != nullptr && later->parent != 0))
+            continue;
         write(later ? LogLevel::info : LogLevel::warning, "the split that makes shard ",
               shard.number, " of '", shard.collection,
               later ? "' is finished" : "' was taken back");

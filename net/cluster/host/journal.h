@@ -16,7 +16,7 @@ class Journal {
         : options_(options), network_(network) {}
 
     // Warns if the settings of this node contradict its record.
-    void check_address(const View& view) const;
+    void check_address(const View& view, const std::string& named) const;
     void note(const View& view);
     // For a replica of this node. Logs when it begins to differ from others.
     void note_data(const View& view, const ReplicaReport& own);

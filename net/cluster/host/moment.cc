@@ -150,14 +150,22 @@ Status Host::Moment::keep_one_moment() {
 Status Host::Moment::copy() {
     GRAPE_TRY(choose_sources());
     if (directories_.size() > 1 && catalogue_.format >= 2) GRAPE_TRY(keep_one_moment());
+    // A frozen shard stays the same while its halves get writes.
+    if (directories_.size() > 1 && catalogue_.format >= 5) {
+        GRAPE_ASSIGN(const auto latest, host_.latest_catalogue(kCatchUpMs));
+        for (const auto& [group, directory] : directories_) {
+            const Shard* shard = latest->find_shard(group);
+            if (shard != nullptr && shard->is_retired)
+                return Status::make_busy("a shard was split meanwhile; try again");
+        }
+    }
     for (const auto& [group, directory] : directories_) {
         const NodeId node = sources_.at(group);
         if (silent_.contains(node))  // its kept states have ended with its connection
             return Status::make_busy("node ", node, " does not answer; try again");
         GRAPE_ASSIGN(link::Conversation* const source, conversation_with(node));
-        const std::atomic<bool> never = false;
         GRAPE_TRY(
-            host_.shards_.download(*source, {catalogue_.cluster_id, group}, directory, never));
+            host_.shards_.download(*source, {catalogue_.cluster_id, group}, directory).status());
     }
     return {};
 }

@@ -13,12 +13,15 @@ struct Options {
     base::Path directory;
     std::string token;  // the secret of the cluster
     std::string key;    // encrypts the directory; the same on all nodes. May be empty
-    std::string host;   // to listen on
+    std::string other_token, other_key;  // are accepted too; may be empty
+    std::string host;                    // to listen on
     uint16_t port = 0;
-    // For the first start: the addresses of all founders, or that of a member to join.
+    // The addresses of all founders, or that of a member to join. A member uses them only to find
+    // nodes that have moved.
     std::vector<std::string> founders;
     std::string join;
-    std::string address;  // that a joining node tells others; empty: the one that it connects from
+    std::string address;                // that this node names as its own; may be empty
+    std::set<NodeId> lost_nodes;        // see net/cluster/revival.h
     uint64_t transfer_bytes_per_s = 0;  // that this node fetches at most
     uint64_t memory_bytes_max = 0;      // see memory_shares.h; 0: no limit
     NodeOptions node;

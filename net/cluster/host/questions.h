@@ -1,6 +1,6 @@
-// The questions that a node asks another one outside of any group: to found or join a cluster, to
-// copy the data of shards, and to erase deleted data. These structs are sent: see codec.h.
-// Thread-safe: pure functions.
+// The questions that a node asks another one outside of any group: to found, join or revive a
+// cluster, to copy the data of shards, and to erase deleted data. These structs are sent: see
+// codec.h. Thread-safe: pure functions.
 #pragma once
 
 #include "net/cluster/codec.h"
@@ -72,8 +72,20 @@ struct AskToKeep {
     std::vector<GroupId> groups;
 };
 
+// Reply: whether the bytes of the AskForPart have this checksum. It needs the format 5.
+struct AskIfSame {
+    AskForPart part;
+    uint64_t checksum = 0;
+};
+
+// Reply: Remains, if the node waits for a revival without the same nodes.
+struct AskRemains {
+    uint64_t cluster_id = 0;
+    std::vector<NodeId> lost_nodes;
+};
+
 using Question = std::variant<AskIdentity, AskToJoin, AskForCopy, AskForPart, AskToErase,
-                              AskIfErased, AskTraits, AskToHold, AskToKeep>;
+                              AskIfErased, AskTraits, AskToHold, AskToKeep, AskIfSame, AskRemains>;
 
 template <typename Reply>
 std::string encode_answer(const base::Result<Reply>& reply) {

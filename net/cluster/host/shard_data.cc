@@ -45,15 +45,6 @@ uint64_t now_us() {
     return base::Clock::system().monotonic_us();
 }
 
-bool changes_settings(const request::RequestBody& body) {
-    return std::holds_alternative<request::CreateCollection>(body) ||
-           std::holds_alternative<request::UpdateCollection>(body) ||
-           std::holds_alternative<request::CreateFieldIndex>(body) ||
-           std::holds_alternative<request::DeleteFieldIndex>(body) ||
-           std::holds_alternative<request::CreateVectorName>(body) ||
-           std::holds_alternative<request::DeleteVectorName>(body);
-}
-
 // Leaves out files that are replaced meanwhile.
 uint64_t payload_file_bytes(const base::Path& database) {
     const auto names = base::list_directory(database / "files", nullptr);
@@ -188,6 +179,7 @@ Status ShardData::publish(std::shared_ptr<engine::Database> database) {
 }
 
 Status ShardData::close() {
+    end_halves(Status::make_closed("the replica was closed"));
     std::shared_ptr<const Open> last;
     {
         const base::MutexLock lock(mutex_);
@@ -206,6 +198,7 @@ Status ShardData::remove(const base::Path& trash) {
     static_cast<void>(close());  // the data is no longer needed
     const Status moved = move_directory(directory_, trash);
     base::remove_tree(trash);
+    applied_ = 0;
     return moved.code() == Code::not_found ? Status() : moved;
 }
 
@@ -222,6 +215,7 @@ Result<std::vector<raft::Data>> ShardData::apply(const Job& job) {
         if (applied_ != index)
             return Status::make_internal("entry ", index, " made commit ", applied_);
         if (period_ != period) checkpoint_ = measure_now();
+        if (!halves_.empty()) tell_halves(job.entries[i], results[i]);
     }
     return results;
 }
@@ -251,7 +245,7 @@ Result<raft::Data> ShardData::run(const raft::Entry& entry) {
     GRAPE_ASSIGN(const uint64_t commit, database->last_commit());
     if (commit == applied_) GRAPE_TRY(database->commit_nothing());
     if (!reply.ok()) return encode_reply({reply.status()}, node_.format());
-    if (changes_settings(request.body)) GRAPE_TRY(publish(database));
+    if (request::kind_of(request.body) != request::Kind::points) GRAPE_TRY(publish(database));
     return encode_reply({{}, std::move(reply->body)}, node_.format());
 }
 
@@ -358,11 +352,11 @@ raft::Data ShardData::find_expired() {
                            open->ownership.splits});
 }
 
-raft::Data ShardData::read(std::string_view bytes) const {
+raft::Data ShardData::read(std::string_view bytes, const std::atomic<bool>* cancelled) const {
     const bool is_check = bytes.starts_with(kCheckMark);
     const Result<request::Request> request = decode_request(bytes.substr(is_check ? 1 : 0));
     const std::optional<ShardReply> reply =
-        request.ok() ? read(*request, is_check) : ShardReply{request.status()};
+        request.ok() ? read(*request, is_check, cancelled) : ShardReply{request.status()};
     if (!reply) return nullptr;
     const raft::Data result = encode_reply(*reply, node_.format());
     if (result->size() <= link::kDataBytesMax) return result;
@@ -371,12 +365,14 @@ raft::Data ShardData::read(std::string_view bytes) const {
                         node_.format());
 }
 
-std::optional<ShardReply> ShardData::read(const request::Request& request, bool is_check) const {
+std::optional<ShardReply> ShardData::read(const request::Request& request, bool is_check,
+                                          const std::atomic<bool>* cancelled) const {
     const std::shared_ptr<const Open> open = current();
     if (open == nullptr || open->collection.empty() || is_shunned_) return std::nullopt;
     const Ownership& before = open->ownership;
     if (before.splits < request.splits) return std::nullopt;  // this replica lags
-    if (!before.accepts(request.splits, !engine::is_read(request)))
+    // A read that prepares a write must not miss what the halves of a frozen shard have got.
+    if (!before.accepts(request.splits, !engine::is_read(request) || request.room_bytes != 0))
         return ShardReply{is_splitting()};
     if (is_check || !engine::is_read(request)) {
         const Status allowed = open->database->check_allowed(request);
@@ -384,7 +380,7 @@ std::optional<ShardReply> ShardData::read(const request::Request& request, bool 
         return ShardReply{allowed, reply::WriteReply()};
     }
     const uint64_t begin_us = now_us();
-    Result<reply::Reply> reply = open->database->execute(request);
+    Result<reply::Reply> reply = open->database->execute(request, cancelled);
     busy_us_ += read_us_ = now_us() - begin_us;
     // Points are deleted only after the new state is published.
     const std::shared_ptr<const Open> after = current();
@@ -425,7 +421,7 @@ Result<std::shared_ptr<const KeptCommit>> ShardData::keep_commit() const {
     return std::shared_ptr<const KeptCommit>(new KeptCommit{open->database, index}, release);
 }
 
-Status ShardData::back_up(const base::Path& path, const KeptCommit* kept) const {
+Status ShardData::back_up(const base::Path& path, const KeptCommit* kept, const Half* half) const {
     const std::shared_ptr<const Open> open = current();
     if (open == nullptr) return Status::make_closed("the replica has no data");
     if (is_shunned_) return Status::make_busy("the replica differs from the others");
@@ -438,11 +434,13 @@ Status ShardData::back_up(const base::Path& path, const KeptCommit* kept) const 
     Status room = check_room(
         directory_, payload_bytes - std::min(payload_bytes, payload_file_bytes(directory_)));
     const auto has_room = [&](uint64_t, uint64_t) {
-        room = check_room(directory_, 0);
+        const bool ends = is_stopping_ || (half != nullptr && half->is_over());
+        room = ends ? Status::make_cancelled("the copy was stopped") : check_room(directory_, 0);
         return room.ok();
     };
     engine::backup::BackupOptions options = {path, "", has_room};
     if (kept != nullptr) options.commit = kept->index;
+    if (half != nullptr) options.keeps = std::bind_front(&Half::contains, half);
     const Status copied = room.ok() ? open->database->back_up(options) : room;
     return room.ok() ? copied : room.with_context("the source of the copy");
 }
@@ -458,7 +456,8 @@ Status ShardData::erase_deleted() const {
                                          : erased;
 }
 
-void ShardData::stop_erasing() const {
+void ShardData::interrupt() const {
+    is_stopping_ = true;
     const std::shared_ptr<const Open> open = current();
     if (open != nullptr && is_erasing_) open->database->stop_reads();
 }

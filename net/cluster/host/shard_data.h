@@ -9,6 +9,7 @@
 #include "core/base/path.h"
 #include "core/engine/database.h"
 #include "net/cluster/events.h"
+#include "net/cluster/host/half.h"
 #include "net/cluster/host/index_cost.h"
 #include "net/cluster/host/memory_shares.h"
 #include "net/cluster/host/shard_codec.h"
@@ -29,9 +30,6 @@ base::Result<reply::ReplyTo<Body>> run_internal(engine::Database& database, Body
                                                        .ignores_memory_limit = true}));
     return std::get<reply::ReplyTo<Body>>(std::move(reply.body));
 }
-
-// This is part of the format: stored points stay in the shard that it has chosen.
-uint32_t slot_of(const payload::PointId& id);
 
 // The member of `qdrant_settings` in which a replica keeps its Ownership.
 inline constexpr std::string_view kOwnershipSetting = "ownership";
@@ -72,6 +70,13 @@ class ShardData {
     // is closed first.
     base::Result<std::vector<raft::Data>> apply(const Job& job);
     base::Status sync();
+    // Returns whether a split makes the data refuse writes.
+    bool is_frozen() const;
+    // Returns the state from which the halves must be copied. They get all later entries.
+    base::Result<std::shared_ptr<const KeptCommit>> begin_halves(
+        const std::array<std::shared_ptr<Half>, 2>& halves);
+    // For the data of a half.
+    base::Status repeat(const Half& half, const Half::Change& change);
     // Checks a copy of another replica, which nothing else uses. Returns its last applied index.
     base::Result<uint64_t> check_copy(const base::Path& directory) const;
     // Moves such a copy into the place of the database.
@@ -85,8 +90,9 @@ class ShardData {
 
     // These run a read or a check. They return nothing if this replica cannot answer, but another
     // one may. The status is Code::retry if a split has made the sender's catalogue out of date.
-    raft::Data read(std::string_view request) const;
-    std::optional<ShardReply> read(const request::Request& request, bool is_check) const;
+    raft::Data read(std::string_view request, const std::atomic<bool>* cancelled) const;
+    std::optional<ShardReply> read(const request::Request& request, bool is_check,
+                                   const std::atomic<bool>* cancelled = nullptr) const;
     // While this is set, the replica answers no reads and makes no copies (Replica::distrust()).
     void set_shunned(bool is_shunned) const;
     // Returns whether this data has ever been shunned, also in an earlier process.
@@ -98,11 +104,14 @@ class ShardData {
     // Returns the last entry that reads can see, or nothing if the database is closed.
     std::optional<uint64_t> visible_index() const;
     base::Result<std::shared_ptr<const KeptCommit>> keep_commit() const;
-    // Returns Code::full instead of using the reserve of the disk.
-    base::Status back_up(const base::Path& path, const KeptCommit* kept = nullptr) const;
+    // Returns Code::full instead of using the reserve of the disk. With `half`, copies only its
+    // points.
+    base::Status back_up(const base::Path& path, const KeptCommit* kept = nullptr,
+                         const Half* half = nullptr) const;
     base::Status erase_deleted() const;
-    // For a node that stops: if erase_deleted() runs, it ends soon, and all later reads fail.
-    void stop_erasing() const;
+    // For a node that stops: back_up() and erase_deleted() end soon. If the second one runs, all
+    // later reads fail.
+    void interrupt() const;
     // Returns nothing if the database is closed.
     std::optional<engine::Health> health() const;
 
@@ -123,16 +132,21 @@ class ShardData {
     // shard_split.cc
     base::Result<raft::Data> run(const SplitStep& step);
     base::Result<bool> trim(const SplitStep& step);
+    void tell_halves(const raft::Entry& entry, const raft::Data& result);
+    void end_halves(const base::Status& reason);
+    // Returns the history hash, and bytes for comparing the settings.
+    base::Result<std::pair<uint64_t, std::string>> summary() const;
 
     const base::Path directory_;
     const Surroundings node_;
     uint64_t applied_ = 0, memory_bytes_max_ = 0;
     std::optional<payload::PointId> trimmed_;  // all points before it belong to this shard
+    std::vector<std::shared_ptr<Half>> halves_;
     mutable std::atomic<uint64_t> busy_us_ = 0, read_us_ = 0;
     // A checkpoint is the state after the first write whose `wall_ms` is in a later period.
     uint64_t period_ = 0, measured_index_ = 0;
     std::optional<Measurement> checkpoint_;
-    mutable std::atomic<bool> is_erasing_ = false, is_shunned_ = false;
+    mutable std::atomic<bool> is_erasing_ = false, is_shunned_ = false, is_stopping_ = false;
     mutable base::Mutex mutex_;
     std::shared_ptr<const Open> open_ GRAPE_GUARDED_BY(mutex_);  // null: closed
 };

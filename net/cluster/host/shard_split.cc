@@ -1,5 +1,6 @@
-// The part of ShardData that applies the steps of a split (net/cluster/splitter.h).
-#include "core/base/checksum.h"
+// The part of ShardData that applies the steps of a split (net/cluster/splitter.h), and feeds
+// its halves (half.h).
+#include "core/base/check.h"
 #include "net/cluster/host/shard_data.h"
 
 namespace grape::net::cluster::host {
@@ -24,12 +25,6 @@ JsonValue settings_with(const Ownership& state) {
 }
 
 }  // namespace
-
-uint32_t slot_of(const payload::PointId& id) {
-    std::string key;
-    id.append_key(key);
-    return static_cast<uint32_t>(base::checksum(key) % kSlots);
-}
 
 Result<Ownership> ownership_in(const request::CollectionConfig& config) {
     const JsonValue* list =
@@ -56,9 +51,104 @@ Result<raft::Data> ShardData::run(const SplitStep& step) {
         update.qdrant_settings = settings_with(open->ownership.after(step, index));
         GRAPE_TRY(run_internal(*open->database, std::move(update)).status());
         GRAPE_TRY(publish(open->database));
-        if (current()->ownership.fork_index == index) node_.fork(step.child);
+        if (step.kind == SplitStep::Kind::fork && current()->ownership.fork_index == index)
+            node_.fork(step.child);
     }
     return std::make_shared<const std::string>(encode_ownership(current()->ownership));
+}
+
+bool ShardData::is_frozen() const {
+    const std::shared_ptr<const Open> open = current();
+    return open == nullptr || open->ownership.phase != Ownership::Phase::open;
+}
+
+Result<std::shared_ptr<const KeptCommit>> ShardData::begin_halves(
+    const std::array<std::shared_ptr<Half>, 2>& halves) {
+    end_halves(Status::make_cancelled("another copy has begun"));
+    const std::shared_ptr<const Open> open = current();
+    if (is_frozen() || open->collection.empty() || open->ownership.child >= halves[0]->child)
+        return Status::make_busy("the replica has no data, or takes no writes");
+    GRAPE_TRY(summary().status());
+    halves_.assign(halves.begin(), halves.end());
+    return keep_commit();
+}
+
+void ShardData::end_halves(const Status& reason) {
+    for (const std::shared_ptr<Half>& each : std::exchange(halves_, {})) each->fail(reason);
+}
+
+// A vector remembers the model of its first text, which only one half may have got.
+Result<std::pair<uint64_t, std::string>> ShardData::summary() const {
+    const std::shared_ptr<const Open> open = current();
+    GRAPE_ASSIGN(auto info,
+                 run_internal(*open->database, request::GetCollection{open->collection}));
+    if (info.config.change_feed_commits != 0)
+        return Status::make_unsupported("the collection has a change feed");
+    info.config.qdrant_settings.reset();
+    return std::pair(info.history_hash,
+                     *encode_request({request::CreateCollection{"", std::move(info.config)}, {}}));
+}
+
+void ShardData::tell_halves(const raft::Entry& entry, const raft::Data& result) {
+    std::erase_if(halves_, [](const std::shared_ptr<Half>& each) { return each->is_over(); });
+    if (halves_.empty()) return;
+    if (is_shunned_) return end_halves(Status::make_busy("the replica differs from the others"));
+    Half::Change change = {applied_};
+    if (entry.command != nullptr && entry.command->starts_with(kSplitMark)) {
+        const Ownership state = current()->ownership;
+        if (state.child != halves_.front()->child || state.fork_index != applied_)
+            return end_halves(Status::make_busy("the log has a step of another split"));
+        const auto end = summary();
+        if (!end.ok()) return end_halves(end.status());
+        change.end = *end;
+    } else if (result != nullptr) {
+        const ShardReply reply = decode_reply(*result);
+        const auto* done = reply.body ? std::get_if<reply::WriteReply>(&*reply.body) : nullptr;
+        if (reply.status.ok() && done != nullptr && !done->repeated)
+            change = {applied_, entry.command, done->version};
+    }
+    for (const std::shared_ptr<Half>& each : halves_) each->add(change);
+    if (change.end) halves_.clear();
+}
+
+// The history hash of a half depends on when its copy was made, so the last change replaces it.
+Status ShardData::repeat(const Half& half, const Half::Change& change) {
+    const std::shared_ptr<const Open> open = current();
+    if (open == nullptr || change.index != applied_ + 1)
+        return Status::make_internal("a half lacks the entries before ", change.index);
+    engine::Database& database = *open->database;
+    if (change.end) {
+        GRAPE_ASSIGN(const auto own, summary());
+        if (own.second != change.end->second)
+            return Status::make_conflict("a vector has got its first text during the copy");
+        const request::Request none = {request::BatchUpdate{open->collection, {}}, {}};
+        GRAPE_TRY(database.write_version(none, change.end->first).status());
+    } else if (change.command != nullptr) {
+        GRAPE_TRY(check_room(directory_, change.command->size()));
+        GRAPE_ASSIGN(request::Request given, decode_request(*change.command));
+        const bool has_points = request::kind_of(given.body) == request::Kind::points;
+        if (has_points) given.body = half.part_of(std::move(given.body), open->collection);
+        const request::Request own = {
+            .body = std::move(given.body),
+            .write = {.idempotency_key = std::move(given.write.idempotency_key)},
+            .is_internal = true,
+            .wall_ms = given.wall_ms};
+        reply::WriteReply done;
+        if (has_points && change.version != 0) {
+            GRAPE_ASSIGN(done, database.write_version(own, 0));
+        } else {
+            GRAPE_ASSIGN(const reply::Reply reply, database.execute(own));
+            done = std::get<reply::WriteReply>(reply.body);
+        }
+        if (done.version != change.version)
+            return Status::make_internal("entry ", change.index, " made another version in a half");
+        if (!has_points) GRAPE_TRY(publish(open->database));
+    }
+    GRAPE_ASSIGN(const uint64_t commit, database.last_commit());
+    if (commit == applied_) GRAPE_TRY(database.commit_nothing());
+    GRAPE_ASSIGN(applied_, database.last_commit());
+    GRAPE_DCHECK(applied_ == change.index);
+    return {};
 }
 
 // Deletes the first points of the other shard. Returns false, without a commit, if none is left.

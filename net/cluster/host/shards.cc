@@ -1,7 +1,6 @@
 #include "net/cluster/host/shards.h"
 
 #include <algorithm>
-#include <thread>
 
 #include "core/base/nomem.h"
 #include "core/base/random.h"
@@ -19,7 +18,7 @@ using base::Status;
 namespace {
 
 constexpr size_t kJobsMax = 1'000'000, kWaitingReadsMax = 1024;
-constexpr uint32_t kFetchesMax = 4, kRandomPartsMin = 4;
+constexpr uint32_t kFetchesMax = 4, kHalvingsMax = 2, kRandomPartsMin = 4;
 constexpr uint64_t kExpiryTimeoutMs = 10'000;
 constexpr uint64_t kRetryMsMin = 1000, kRetryDoublingsMax = 5;
 // An entry may end the process, for example if the kernel kills it for lack of memory.
@@ -44,11 +43,13 @@ uint32_t cores() {
 }
 
 // Entries are applied during the read, so the index is taken afterwards.
-Answered run_read(const ShardData& data, const Job& job, uint64_t format) {
-    const Result<raft::Data> result =
-        base::catch_nomem([&]() -> Result<raft::Data> { return data.read(*job.request); });
+Answered run_read(const ShardData& data, const Job& job, uint64_t format,
+                  const std::atomic<bool>& cancelled) {
+    if (cancelled) return {job.replica, job.call};
+    const Result<raft::Data> result = base::catch_nomem(
+        [&]() -> Result<raft::Data> { return data.read(*job.request, &cancelled); });
     const std::optional<uint64_t> index = data.visible_index();
-    if (!index) return {job.replica, job.call};
+    if (!index || cancelled) return {job.replica, job.call};
     return {job.replica, job.call, result.ok() ? *result : encode_reply({result.status()}, format),
             *index};
 }
@@ -62,7 +63,8 @@ Shards::Shards(const Options& options, link::Network& network, std::function<voi
       report_(std::move(report)),
       applying_({"grape-apply", 4 * cores(), kJobsMax}),
       reading_({"grape-shard", 2 * cores(), kWaitingReadsMax}),
-      fetching_({"grape-fetch", kFetchesMax, kJobsMax}) {}
+      fetching_({"grape-fetch", kFetchesMax, kJobsMax}),
+      halving_({"grape-halve", kHalvingsMax, kJobsMax}) {}
 
 Status Shards::open(StoredNode& stored) {
     GRAPE_ASSIGN(fetch_mark_, base::random_id());
@@ -79,6 +81,7 @@ Status Shards::open(StoredNode& stored) {
             continue;
         }
         ShardData& data = lane_of(id)->data;
+        GRAPE_TRY(adopt_key(folder / cat(id), options_));
         if (const Status opened = data.open(); !opened.ok()) {
             return opened.with_context(cat("replica ", id,
                                            " (if its shard has other replicas, move ", folder, "/",
@@ -87,31 +90,38 @@ Status Shards::open(StoredNode& stored) {
         stored.applied[id] = data.applied();
         if (data.was_shunned()) stored.faulty.insert(id);
     }
+    GRAPE_TRY(base::make_directory(options_.directory / "copies", nullptr));
+    GRAPE_ASSIGN(const std::vector<uint64_t> unfinished,
+                 base::list_numbered(options_.directory / "copies", "", nullptr));
+    for (const ReplicaId id : unfinished) {
+        if (stored.logs.contains(id)) lane_of(id)->has_unfinished = true;
+        if (!stored.logs.contains(id)) base::remove_tree(unfinished_path(id));
+    }
     return {};
 }
 
 void Shards::interrupt() {
     is_stopping_ = true;
     const base::MutexLock lock(mutex_);
-    for (const auto& [id, lane] : lanes_) lane->data.stop_erasing();
+    for (const auto& [id, lane] : lanes_) lane->data.interrupt();
 }
 
 Status Shards::stop() {
-    for (base::ThreadPool* pool : {&fetching_, &reading_, &applying_}) pool->close();
-    const base::MutexLock lock(mutex_);
+    for (base::ThreadPool* pool : {&fetching_, &halving_, &reading_, &applying_}) pool->close();
     Status first;
-    for (const auto& [id, lane] : lanes_) {
-        lane->work.clear();
-        const Status closed = lane->data.close();
+    for (const ReplicaId each : replicas()) {
+        const Status closed = find_lane(each)->data.close();
         if (first.ok()) first = closed;
     }
+    const base::MutexLock lock(mutex_);
+    for (const auto& [id, lane] : lanes_) lane->work.clear();
     return first;
 }
 
 void Shards::follow(std::shared_ptr<const Catalogue> catalogue, NodeId self) {
     format_ = catalogue->format;
     const auto is_here = [self](const auto& each) {
-        return each.first != kMetadataGroup && replica_on(each.second.hosts, self) != 0;
+        return each.first != kMetadataGroup && each.second.data_on(self) != 0;
     };
     if (memory_.divide(static_cast<uint64_t>(std::ranges::count_if(catalogue->shards, is_here)))) {
         for (const ReplicaId each : replicas()) fit_memory(each);
@@ -152,43 +162,6 @@ Surroundings Shards::surroundings_of(ReplicaId replica) {
         };
     }
     return out;
-}
-
-// Without a copy, the child fetches one from another node, or the split is taken back.
-void Shards::fork(ReplicaId parent, GroupId child) {
-    const std::shared_ptr<const ShardData> data = find(parent);
-    const base::Path copy = scratch_path();
-    if (const Status made = data->back_up(copy); !made.ok()) {
-        return base::log(options_.logger, base::LogLevel::warning,
-                         cat("replica ", parent, ": cannot copy it for a split: ", made.message()));
-    }
-    const base::MutexLock lock(mutex_);
-    forks_.try_emplace(child, copy, data->applied() + 1);
-}
-
-bool Shards::take_fork(const LanePointer& lane, ReplicaKey key) {
-    {
-        const base::MutexLock lock(mutex_);
-        const auto found = forks_.extract(key.group);
-        if (found.empty()) return false;
-        std::tie(lane->copy, lane->copy_index) = found.mapped();
-    }
-    enqueue(lane, [this, &lane = *lane, key] { return install_copy(lane, key); });
-    return true;
-}
-
-void Shards::delete_old_forks(const View& view) {
-    const base::MutexLock lock(mutex_);
-    std::erase_if(forks_, [&](const auto& each) {
-        const Shard* child = view.catalogue->find_shard(each.first);
-        const ReplicaId own = child == nullptr ? 0 : replica_on(child->hosts, view.self);
-        const ReplicaReport* report = view.report_of(each.first, own);
-        const bool is_needed = own == 0 ? each.first > view.catalogue->last_serial
-                                        : report == nullptr || report->applied == 0;
-        return !is_needed && transport::run_on(fetching_, [path = each.second.first] {
-                                 base::remove_tree(path);
-                             }).ok();
-    });
 }
 
 Shards::LanePointer Shards::lane_of(ReplicaId replica) {
@@ -294,7 +267,9 @@ void Shards::apply(Lane& lane, const Job& job) {
                      kRetryMsMin << std::min<uint64_t>(lane.failures, kRetryDoublingsMax));
     }
     lane.failures = 0;
-    report_(Applied{job.replica, job.first_index, std::move(results).value()});
+    report_(
+        Applied{job.replica, job.first_index, std::move(results).value(), lane.data.is_frozen()});
+    delete_unfinished(lane, id);
     const base::MutexLock lock(mutex_);
     lane.apply_failure = lane.fetch_failure = {};
 }
@@ -338,8 +313,6 @@ void Shards::pause(Lane& lane, ReplicaId replica, const Status& failure, uint64_
 void Shards::start(Job job, const Catalogue& catalogue) {
     const ReplicaKey key = job.replica;
     const LanePointer lane = lane_of(key.id);
-    if (job.kind == Job::Kind::fetch || job.kind == Job::Kind::renew)
-        lane->is_renewing = job.kind == Job::Kind::renew;
     if (job.kind == Job::Kind::apply) {
         enqueue(lane, [this, &lane = *lane, job = std::move(job)]() -> Status {
             // A job that fails blocks all later work, but a copy may already include its entries.
@@ -356,103 +329,41 @@ void Shards::start(Job job, const Catalogue& catalogue) {
             return {};
         });
     } else if (job.kind == Job::Kind::read) {
-        const Status runs = transport::run_on(
-            reading_, [this, lane, job] { report_(run_read(lane->data, job, format_)); });
-        if (!runs.ok()) report_(Answered{key, job.call});
-    } else if (!lane->is_renewing && take_fork(lane, key)) {
-        return;
-    } else if (const auto source = catalogue.nodes.find(job.node);
-               source != catalogue.nodes.end() && job.node != node_of(key.id)) {
-        static_cast<void>(transport::run_on(
-            fetching_, [this, lane, key, id = catalogue.cluster_id,
-                        address = source->second.address] { fetch(lane, key, id, address); }));
+        start_read(lane, job);
+    } else if (job.kind == Job::Kind::cancel) {
+        const base::MutexLock lock(mutex_);
+        if (const auto found = lane->reads.find(job.call); found != lane->reads.end())
+            *found->second = true;
     } else {
-        report_(Synced{key, 0, true});
+        start_fetch(lane, job, catalogue);
     }
 }
 
-Status Shards::download(link::Conversation& source, const AskForCopy& wanted,
-                        const base::Path& directory, const std::atomic<bool>& is_cancelled) {
-    GRAPE_TRY(check_disk());
-    return fetch_copy(source, wanted, directory, [&](size_t bytes) {
-        GRAPE_TRY(check_disk());
-        return pace(bytes, is_cancelled);
-    });
-}
-
-void Shards::fetch(const LanePointer& lane, ReplicaKey key, uint64_t cluster_id,
-                   const std::string& address) {
-    ++fetch_mark_;
-    const base::Path copy = scratch_path();
-    const Result<uint64_t> index = base::catch_nomem([&]() -> Result<uint64_t> {
-        GRAPE_ASSIGN(std::unique_ptr<link::Conversation> source, network_.converse(address));
-        GRAPE_TRY(download(*source, {cluster_id, key.group}, copy, lane->is_dropped));
-        source.reset();  // the other node deletes its copy
-        return lane->data.check_copy(copy);
-    });
-    {
-        const base::MutexLock lock(mutex_);
-        lane->fetch_failure =
-            index.ok() ? Status() : index.status().with_context("cannot fetch the data");
-        if (index.ok()) {
-            lane->copy = copy;
-            lane->copy_index = *index;
+void Shards::start_read(const LanePointer& lane, const Job& job) {
+    const auto cancelled = std::make_shared<std::atomic<bool>>(false);
+    const auto end = [this, lane](Answered answered) {
+        {
+            const base::MutexLock lock(mutex_);
+            lane->reads.erase(answered.call);
         }
-    }
-    base::log(options_.logger, index.ok() ? base::LogLevel::info : base::LogLevel::warning,
-              index.ok()
-                  ? cat("replica ", key.id, ": fetched the data from ", address)
-                  : cat("replica ", key.id, ": cannot fetch the data: ", index.status().message()));
-    if (index.ok())
-        return enqueue(lane, [this, &lane = *lane, key] { return install_copy(lane, key); });
-    base::remove_tree(copy);
-    report_(Synced{key, 0, true});
-}
-
-// Ends a fetch that has succeeded. Does nothing if there is none.
-Status Shards::install_copy(Lane& lane, ReplicaKey key) {
-    base::Path copy;
-    uint64_t index = 0;
+        report_(std::move(answered));
+    };
     {
         const base::MutexLock lock(mutex_);
-        std::swap(copy, lane.copy);
-        index = lane.copy_index;
+        lane->reads[job.call] = cancelled;
     }
-    if (copy.empty()) return {};
-    const bool replaces = !lane.is_dropped && (lane.is_renewing || index > lane.data.applied());
-    if (replaces) {
-        ++fetch_mark_;  // the replacement is not atomic
-        GRAPE_TRY(lane.data.replace(copy, scratch_path()));
-        ++fetch_mark_;
-        lane.must_reopen = false;
-        lane.measured_index = 0;
-    }
-    base::remove_tree(copy);
-    report_(Synced{key, replaces ? index : 0, true});
-    return {};
-}
-
-// All transfers of a node share the rate.
-Status Shards::pace(size_t bytes, const std::atomic<bool>& is_cancelled) {
-    uint64_t until_us = base::Clock::system().monotonic_us();
-    {
-        const base::MutexLock lock(mutex_);
-        until_us = paced_until_us_ =
-            std::max(until_us, paced_until_us_ + bytes * 1'000'000 / options_.transfer_bytes_per_s);
-    }
-    while (!is_stopping_ && !is_cancelled) {
-        if (base::Clock::system().monotonic_us() >= until_us) return {};
-        std::this_thread::sleep_for(std::chrono::milliseconds(2));
-    }
-    return Status::make_cancelled("the transfer was stopped");
+    const Status runs = transport::run_on(
+        reading_, [=, this] { end(run_read(lane->data, job, format_, *cancelled)); });
+    if (!runs.ok()) end({job.replica, job.call});
 }
 
 void Shards::drop(ReplicaId replica) {
     const LanePointer lane = lane_of(replica);
     lane->is_dropped = true;
-    enqueue(lane, [this, &data = lane->data, replica] {
+    enqueue(lane, [this, &lane = *lane, replica] {
+        delete_unfinished(lane, replica);
         static_cast<void>(base::remove_file(attempts_path(replica), nullptr));
-        const Status removed = data.remove(scratch_path());
+        const Status removed = lane.data.remove(scratch_path());
         const base::MutexLock lock(mutex_);
         lanes_.erase(replica);
         return removed;

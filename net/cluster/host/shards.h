@@ -2,7 +2,8 @@
 //
 // If an entry cannot be applied, only its replica waits and tries again. All replicas of the shard
 // usually fail in the same way, so stopping the node would stop the whole cluster.
-// Thread-safe, except that one thread calls open() and stop().
+// Thread-safe, except that one thread calls open() and stop(), and one at a time calls start(),
+// follow_splits() and halves_of().
 #pragma once
 
 #include <deque>
@@ -29,8 +30,9 @@ class Shards {
     // Must be called with each new catalogue, before the jobs that follow from it.
     void follow(std::shared_ptr<const Catalogue> catalogue, NodeId self);
     void start(Job job, const Catalogue& catalogue);
-    // Deletes the copies for splits that no replica of this node needs any more.
-    void delete_old_forks(const View& view);
+    // Begins, repeats and ends the copies for splits. Must be called regularly.
+    void follow_splits(const View& view);
+    Halved halves_of(ReplicaKey parent) const;
     // Deletes the data. No further jobs may follow for this replica.
     void drop(ReplicaId replica);
     // Reports the measurement if it may have changed, and the command for expired points.
@@ -41,9 +43,12 @@ class Shards {
     base::Status failure_of(ReplicaId replica) const;
     // Returns an error if the disk is too full for new writes.
     base::Status check_disk() const;
-    // Fetches a copy of a shard into a new directory.
-    base::Status download(link::Conversation& source, const AskForCopy& wanted,
-                          const base::Path& directory, const std::atomic<bool>& is_cancelled);
+    // Fetches a copy of a shard, as fetch_copy() does. An error of `on_part` ends that.
+    base::Result<uint64_t> download(link::Conversation& source, const AskForCopy& wanted,
+                                    const base::Path& directory,
+                                    const std::function<base::Status(size_t bytes)>& on_part = {});
+    // Deletes what interrupted fetches have left, unless they are being continued.
+    void delete_unfinished();
     // Returns null if there is no such replica.
     std::shared_ptr<const ShardData> find(ReplicaId replica) const;
     // Returns the replicas that have data, including those that are being deleted.
@@ -68,33 +73,61 @@ class Shards {
         bool must_reopen = false;               // a failure may have made the database read-only
         uint32_t failures = 0;                  // of the current job
         uint64_t pause_ms = 0;                  // set by work that must be repeated
+        std::shared_ptr<Half> half;             // while the data is an incomplete half of a split
+        uint64_t half_synced_ms = 0;
+        std::atomic<bool> has_unfinished = false;  // an interrupted fetch may have left files
+        std::atomic<uint64_t> patience_ms = 0;     // until then, fetches stay with `source`
         // The rest is under the mutex. The first work is running, or paused until `resume_ms`.
         std::deque<std::function<base::Status()>> work;
         std::optional<uint64_t> resume_ms;
         base::Status apply_failure, fetch_failure;
         base::Path copy;  // a fetched directory that waits for install_copy(), or empty
         uint64_t copy_index = 0;
+        NodeId source = 0;
+        bool is_fetching = false;
+        std::map<CallId, std::shared_ptr<std::atomic<bool>>> reads;  // true: it is cancelled
     };
     using LanePointer = std::shared_ptr<Lane>;
+    // The heir and the child of a replica.
+    struct Split {
+        ReplicaId parent = 0;
+        std::array<ReplicaKey, 2> keys;
+        std::array<std::shared_ptr<Half>, 2> halves;
+        uint64_t again_ms = 0;  // unless 0, they have failed, and are made again at this time
+        uint32_t failures = 0;
+    };
 
     LanePointer lane_of(ReplicaId replica);
     LanePointer find_lane(ReplicaId replica) const;
     Surroundings surroundings_of(ReplicaId replica) GRAPE_REQUIRES(mutex_);
     void fit_memory(ReplicaId replica);
-    void fork(ReplicaId parent, GroupId child);
-    // Returns false if this node has no copy for the group.
-    bool take_fork(const LanePointer& lane, ReplicaKey key);
+    void start_read(const LanePointer& lane, const Job& job);
     void enqueue(const LanePointer& lane, std::function<base::Status()> work);
     void run_next(const LanePointer& lane);
     void schedule(const LanePointer& lane) GRAPE_REQUIRES(mutex_);
     void apply(Lane& lane, const Job& job);
     base::Result<std::vector<raft::Data>> apply_again(Lane& lane, const Job& job);
     void pause(Lane& lane, ReplicaId replica, const base::Status& failure, uint64_t pause_ms);
+    base::Path attempts_path(ReplicaId replica) const;
+    // shard_copies.cc
+    void fork(ReplicaId parent, GroupId child);
+    // Returns false if this node has no copy for the group.
+    bool take_fork(const LanePointer& lane, ReplicaKey key);
+    void delete_old_forks(const View& view);
+    bool should_halve_again(Split& split) const;
+    void halve(const View& view, GroupId group);
+    void copy_half(const ShardData& source, const KeptCommit& kept,
+                   const std::shared_ptr<Half>& half, const LanePointer& lane, ReplicaKey key);
+    void schedule_half(const LanePointer& lane, ReplicaKey key);
+    base::Status continue_half(const LanePointer& lane, ReplicaKey key);
+    bool take_half(const LanePointer& lane, const Job& job);
+    void start_fetch(const LanePointer& lane, const Job& job, const Catalogue& catalogue);
     void fetch(const LanePointer& lane, ReplicaKey key, uint64_t cluster_id,
                const std::string& address);
+    base::Path unfinished_path(ReplicaId replica) const;
+    void delete_unfinished(Lane& lane, ReplicaId replica);
     base::Status install_copy(Lane& lane, ReplicaKey key);
-    base::Status pace(size_t bytes, const std::atomic<bool>& is_cancelled);
-    base::Path attempts_path(ReplicaId replica) const;
+    base::Status pace(size_t bytes);
 
     const Options& options_;
     link::Network& network_;
@@ -108,7 +141,8 @@ class Shards {
     // By child: the copy of its parent, and the last entry in it.
     std::map<GroupId, std::pair<base::Path, uint64_t>> forks_ GRAPE_GUARDED_BY(mutex_);
     uint64_t paced_until_us_ GRAPE_GUARDED_BY(mutex_) = 0;
-    base::ThreadPool applying_, reading_, fetching_;
+    std::map<GroupId, Split> splits_;  // by parent
+    base::ThreadPool applying_, reading_, fetching_, halving_;
 };
 
 }  // namespace grape::net::cluster::host

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "core/base/path.h"
+#include "net/cluster/host/options.h"
 #include "net/cluster/host/questions.h"
 #include "net/cluster/host/shard_data.h"
 
@@ -24,10 +25,13 @@ class OfferedCopy {
     std::vector<CopiedFile> files_;
 };
 
-// Stores the files durably in a new directory. `pace` is called with the size of each part. It may
-// wait, and its error ends the transfer.
-base::Status fetch_copy(link::Conversation& source, const AskForCopy& wanted,
-                        const base::Path& directory,
-                        const std::function<base::Status(size_t bytes)>& pace);
+// Stores the files durably in a directory. Keeps the parts that an earlier call has left there, if
+// they are still the same, and returns their size. `step` is called after each part, with its size
+// and with what was sent of it. It may wait, and its error ends the transfer.
+base::Result<uint64_t> fetch_copy(
+    link::Conversation& source, const AskForCopy& wanted, const base::Path& directory,
+    const std::function<base::Status(size_t new_bytes, size_t bytes)>& step);
+// Changes the key of a closed database to that of the node, if it has the other one.
+base::Status adopt_key(const base::Path& directory, const Options& options);
 
 }  // namespace grape::net::cluster::host

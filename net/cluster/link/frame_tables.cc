@@ -48,7 +48,7 @@ class TableWriter {
         return peer::CreateReplicaReport(out_, in.group, in.id, in.term, in.commit, in.applied,
                                          in.is_leader, in.is_voter, data.index, data.hash,
                                          data.points, data.bytes, in.is_stalled, in.is_quiet,
-                                         in.busy_us, in.is_faulty);
+                                         in.busy_us, in.is_faulty, in.halved_for, in.cannot_halve);
     }
 
     Offset<peer::Message> write(const Message& message) {
@@ -84,21 +84,25 @@ class TableWriter {
         const auto level = static_cast<uint8_t>(in.level);
         return peer::CreateMessage(
             out_, 0,
-            peer::CreateAttempt(out_, in.group, in.call, level, in.index, write(in.request)));
+            peer::CreateAttempt(out_, in.group, in.call, level, in.index, write(in.request),
+                                in.detour.origin, in.detour.target));
     }
 
     Offset<peer::Message> wrap(const Answer& in) {
         return peer::CreateMessage(
             out_, 0, 0,
             peer::CreateAnswer(out_, in.group, in.call, static_cast<uint8_t>(in.kind), in.leader,
-                               in.index, write(in.result)));
+                               in.index, write(in.result), in.detour.origin, in.detour.target));
     }
 
     Offset<peer::Message> wrap(const Report& in) {
         const Usage& usage = in.usage;
-        const auto report = peer::CreateReport(
-            out_, write_all(in.replicas), in.format, usage.cpu_percent, usage.memory_percent,
-            usage.room_bytes, usage.is_short, in.is_unheard, in.is_stopping, in.has_stopped);
+        const std::vector<uint32_t> ids(in.silent.begin(), in.silent.end());
+        const auto silent = ids.empty() ? 0 : out_.CreateVector(ids);
+        const auto report =
+            peer::CreateReport(out_, write_all(in.replicas), in.format, usage.cpu_percent,
+                               usage.memory_percent, usage.room_bytes, usage.is_short,
+                               in.is_unheard, in.is_stopping, in.has_stopped, silent);
         return peer::CreateMessage(out_, 0, 0, 0, report);
     }
 
@@ -121,13 +125,22 @@ class TableReader {
         if (const peer::GroupMessage* group = in.group_message()) {
             out.emplace_back(read(*group));
         } else if (const peer::Attempt* attempt = in.attempt()) {
-            is_valid_ &= attempt->level() <= static_cast<uint8_t>(Level::logged);
-            out.emplace_back(Attempt{attempt->group(), attempt->call(), Level{attempt->level()},
-                                     attempt->index(), read(attempt->request())});
+            is_valid_ &= attempt->level() <= static_cast<uint8_t>(Level::cancelled);
+            out.emplace_back(Attempt{attempt->group(),
+                                     attempt->call(),
+                                     Level{attempt->level()},
+                                     attempt->index(),
+                                     read(attempt->request()),
+                                     {attempt->origin(), attempt->target()}});
         } else if (const peer::Answer* answer = in.answer()) {
             is_valid_ &= answer->kind() <= static_cast<uint8_t>(Answer::Kind::logged);
-            out.emplace_back(Answer{answer->group(), answer->call(), Answer::Kind{answer->kind()},
-                                    answer->leader(), answer->index(), read(answer->result())});
+            out.emplace_back(Answer{answer->group(),
+                                    answer->call(),
+                                    Answer::Kind{answer->kind()},
+                                    answer->leader(),
+                                    answer->index(),
+                                    read(answer->result()),
+                                    {answer->origin(), answer->target()}});
         } else if (const peer::Report* report = in.report()) {
             out.emplace_back(read(*report));
         }
@@ -199,8 +212,12 @@ class TableReader {
                  each->is_stalled(),
                  each->is_quiet(),
                  each->busy_us(),
-                 each->is_faulty()});
+                 each->is_faulty(),
+                 each->halved_for(),
+                 each->cannot_halve()});
         }
+        if (in.silent() != nullptr && take(in.silent()->size() * sizeof(uint32_t)))
+            out.silent.assign(in.silent()->begin(), in.silent()->end());
         is_valid_ &= std::ranges::is_sorted(out.replicas, {}, &ReplicaReport::group);
         return out;
     }

@@ -69,6 +69,8 @@ class Network::Inlet : public std::enable_shared_from_this<Inlet> {
                 return false;
             }
             from_ = hello->from;
+            const base::MutexLock lock(network_.mutex_);
+            if (!hello->address.empty()) network_.named_[from_] = hello->address;
         }
         if (from_ != 0) network_.options_.receive(from_, std::move(frame.messages));
         return from_ != 0;
@@ -95,7 +97,7 @@ class Network::Inlet : public std::enable_shared_from_this<Inlet> {
 };
 
 Status Network::start() {
-    GRAPE_TRY(tls_.share_secret(options_.token));
+    GRAPE_TRY(tls_.share_secret(options_.token, options_.other_token));
     GRAPE_ASSIGN(const std::unique_ptr<transport::Listener> listener,
                  transport::Listener::open(options_.host, options_.port));
     transport::detect_dead_peer(listener->descriptor());
@@ -137,6 +139,11 @@ std::string Network::recent_seeker() const {
     return seeker_;
 }
 
+std::map<NodeId, std::string> Network::named_addresses() const {
+    const base::MutexLock lock(mutex_);
+    return named_;
+}
+
 Status Network::connect(const std::string& address, std::shared_ptr<Channel> channel,
                         Channel::Receiver receiver) {
     GRAPE_ASSIGN(const int socket, transport::dial(address));
@@ -155,10 +162,11 @@ void Network::send(NodeId to, const std::string& address, Message message) {
     const bool is_for_log = (group != nullptr && group->message.is_in_log_order) ||
                             size_of(message) > kSmallMessageBytes;
     Outlet& outlet = outlets_[{to, is_for_log}];
+    if (outlet.channel != nullptr && outlet.address != address) outlet.channel->close();
     if (outlet.channel == nullptr ||
         (outlet.channel->is_closed() && monotonic_ms() >= outlet.dialled_ms + kRedialMs)) {
         const auto channel = std::make_shared<Channel>();
-        outlet = {channel, monotonic_ms()};
+        outlet = {channel, monotonic_ms(), address};
         channel->send(Frame{.hello = Hello{cluster_id_, self_, to, address_}});
         const Status dials = run_on(dialling_, [this, address, channel] {
             if (!connect(address, channel, [](Frame) { return false; }).ok()) channel->close();

@@ -40,7 +40,7 @@ class Network {
     // Answers the questions of one connection, one at a time. It may block.
     using Answerer = std::function<std::string(std::string_view question)>;
     struct Options {
-        std::string host, token;
+        std::string host, token, other_token;
         uint16_t port = 0;
         std::function<Answerer(const std::string& address)> make_answerer;
         std::function<void(NodeId from, std::vector<Message> messages)> receive;  // must not block
@@ -57,6 +57,8 @@ class Network {
     // Returns the address of a member of another cluster that has recently looked for one of its
     // nodes here, or an empty text. That member has the same token.
     std::string recent_seeker() const;
+    // Returns the last address that each member has named as its own.
+    std::map<NodeId, std::string> named_addresses() const;
     // The message is lost if the node cannot be reached.
     void send(NodeId to, const std::string& address, Message message);
     // Closes the connections to nodes that are no longer in the catalogue. For the sending thread.
@@ -67,6 +69,7 @@ class Network {
     struct Outlet {
         std::shared_ptr<Channel> channel;
         uint64_t dialled_ms = 0;
+        std::string address;
     };
     class Inlet;
 
@@ -79,6 +82,7 @@ class Network {
     std::string address_;  // for the sending thread
     mutable base::Mutex mutex_;
     std::string seeker_ GRAPE_GUARDED_BY(mutex_);
+    std::map<NodeId, std::string> named_ GRAPE_GUARDED_BY(mutex_);
     std::atomic<uint64_t> sought_ms_ = 0;
     transport::Tls tls_;
     transport::Limits limits_;

@@ -40,6 +40,8 @@ net::cluster::host::Options options_of(const settings::Settings& settings,
     out.directory = settings.storage_path;
     out.token = settings.cluster_token;
     out.key = settings.encryption_key;
+    out.other_token = settings.alternative_token;
+    out.other_key = settings.alternative_encryption_key;
     out.host = settings.peer_host;
     out.port = static_cast<uint16_t>(settings.peer_port);
     for (std::string_view rest = settings.bootstrap; !rest.empty();)
@@ -138,16 +140,16 @@ bool has_switching_key(const net::cluster::Collection& collection) {
 
 class ClusterNode final : public call::Cluster {
   public:
-    ClusterNode(const settings::Settings& settings, const settings::Program& program,
-                const report::Log& log)
-        : host_(options_of(settings, program, log)),
+    ClusterNode(const settings::Settings& settings, net::cluster::host::Options options)
+        : host_(std::move(options)),
           defaults_{static_cast<uint32_t>(settings.default_shards),
                     static_cast<uint32_t>(settings.default_replicas)} {}
 
     Host& host() { return host_; }
     Status start() {
         GRAPE_TRY(host_.start());
-        return janitor_.start();
+        GRAPE_TRY(janitor_.start());
+        return net::cluster::gateway::take_over_database(host_, defaults_);
     }
 
     Result<reply::Reply> execute(const request::Request& request,
@@ -344,8 +346,19 @@ Result<std::unique_ptr<call::Cluster>> open(const settings::Settings& settings,
             "cluster.token: a node needs the secret of its cluster, with at least ", kTokenBytesMin,
             " characters; set GRAPE__CLUSTER__TOKEN");
     }
+    if (!settings.alternative_token.empty() && settings.alternative_token.size() < kTokenBytesMin) {
+        return Status::make_invalid("cluster.alt_token: needs at least ", kTokenBytesMin,
+                                    " characters");
+    }
+    net::cluster::host::Options options = options_of(settings, program, log);
+    for (std::string_view rest = settings.lost_nodes; !rest.empty();) {
+        uint64_t id = 0;
+        if (!read_number(base::take_until(',', rest), id) || id == 0)
+            return Status::make_invalid("cluster.lost_nodes: expected ids of nodes, such as 2,3");
+        options.lost_nodes.insert(id);
+    }
     if (program.owns_process) watch_allocations();
-    auto node = std::make_unique<ClusterNode>(settings, program, log);
+    auto node = std::make_unique<ClusterNode>(settings, std::move(options));
     GRAPE_TRY(node->start());
     log.write(base::LogLevel::info, "node started",
               {{"node", static_cast<int64_t>(node->host().view()->self)},

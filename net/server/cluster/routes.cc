@@ -44,8 +44,8 @@ JsonValue text(std::string value) {
 JsonValue describe_node(const View& view, NodeId id, const net::cluster::NodeRecord& node) {
     uint64_t replicas = 0, leaders = 0, points = 0, bytes = 0;
     for (const auto& [group, shard] : view.catalogue->shards) {
-        const ReplicaId replica = replica_on(shard.hosts, id);
-        if (group == kMetadataGroup || replica == 0) continue;
+        const ReplicaId replica = shard.data_on(id);
+        if (group == kMetadataGroup || replica == 0 || !shard.is_listed()) continue;
         ++replicas;
         const ReplicaReport* report = view.report_of(group, replica);
         if (report == nullptr) continue;
@@ -79,14 +79,14 @@ struct ShardCounts {
     explicit ShardCounts(const View& view) {
         const auto is_silent = [&view](ReplicaId each) { return !view.is_alive(node_of(each)); };
         for (const auto& [group, shard] : view.catalogue->shards) {
-            if (group == kMetadataGroup || shard.parent != 0) continue;
+            if (group == kMetadataGroup || !shard.is_listed()) continue;
             ++all;
             moving += shard.is_moving || shard.is_splitting() ? 1 : 0;
             const bool is_new = std::ranges::all_of(shard.hosts, [&, id = group](ReplicaId each) {
                 return !is_silent(each) && view.report_of(id, each) == nullptr;
             });
             without_leader += !is_new && view.leader_of(group) == nullptr ? 1 : 0;
-            degraded += std::ranges::any_of(shard.settled, is_silent) ? 1 : 0;
+            degraded += std::ranges::any_of(shard.with_arbiter(shard.settled), is_silent) ? 1 : 0;
             diverged += view.has_diverged(group) ? 1 : 0;
             under_replicated += shard.settled.size() < shard.factor() ? 1 : 0;
             stalled += view.has_stalled(group) ? 1 : 0;
@@ -104,7 +104,8 @@ uint64_t largest_lag(const View& view) {
     for (const ReplicaReport& own : view.report_from(view.self).replicas) {
         const ReplicaReport* leader =
             view.catalogue->find_shard(own.group) ? view.leader_of(own.group) : nullptr;
-        if (leader != nullptr && leader->commit > own.applied)
+        if (leader != nullptr && leader->commit > own.applied &&
+            own.id != view.catalogue->shards.at(own.group).arbiter)
             most = std::max(most, leader->commit - own.applied);
     }
     return most;
@@ -222,7 +223,7 @@ rest::HttpReply node_health(const Host& host) {
     if (const Status room = host.shards().check_disk(); !room.ok())
         sum.disk = {HealthLevel::critical, base::cat("writes are refused: ", room.message())};
     for (const auto& [group, shard] : view->catalogue->shards) {
-        const ReplicaId replica = replica_on(shard.hosts, view->self);
+        const ReplicaId replica = shard.data_on(view->self);
         if (group != kMetadataGroup && replica != 0) add_replica(sum, host, replica);
     }
     const Health::Check cluster = check_cluster(*view);
@@ -239,7 +240,7 @@ std::string replica_metrics(const View& view) {
     uint64_t fewest = UINT64_MAX, most = 0, dead = 0;
     std::map<std::string, std::array<uint64_t, 2>> transfers;  // incoming, outgoing
     for (const auto& [group, shard] : view.catalogue->shards) {
-        if (group == kMetadataGroup || shard.parent != 0) continue;
+        if (group == kMetadataGroup || !shard.is_listed()) continue;
         const auto active = static_cast<uint64_t>(std::ranges::count_if(
             shard.settled, [&view](ReplicaId each) { return view.is_alive(node_of(each)); }));
         fewest = std::min(fewest, active);

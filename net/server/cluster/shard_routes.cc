@@ -1,6 +1,7 @@
 #include "net/server/cluster/shard_routes.h"
 
 #include <algorithm>
+#include <thread>
 
 #include "core/rest/json_tree.h"
 #include "net/cluster/gateway/collections.h"
@@ -70,7 +71,9 @@ std::string state_of(const View& view, GroupId group, ReplicaId replica) {
     if (report != nullptr && report->is_faulty && shard.settled.size() > 1) return "Recovery";
     if (phase_of(*view.catalogue, shard) != KeyPhase::active) return "Partial";
     const bool is_settled = std::ranges::count(shard.settled, replica) != 0;
-    return is_settled || (report != nullptr && report->is_voter) ? "Active" : "Partial";
+    return is_settled || (report != nullptr && report->is_voter && report->applied != 0)
+               ? "Active"
+               : "Partial";
 }
 
 // A shard that gets the points of another key counts as a copy to its first node.
@@ -103,7 +106,7 @@ Result<uint64_t> number_in(const JsonValue& object, std::string_view name) {
 Result<std::vector<NodeId>> planned_nodes(const Shard& shard, const JsonValue::Member& operation) {
     const auto& [name, arguments] = operation;
     if (name == "abort_transfer") {
-        if (shard.is_moving) return net::cluster::nodes_of(shard.settled);
+        if (shard.wanted != shard.settled) return net::cluster::nodes_of(shard.settled);
         return Status::make_not_found("shard_id: the shard is not moving");
     }
     if (name == "restart_transfer") {
@@ -114,7 +117,7 @@ Result<std::vector<NodeId>> planned_nodes(const Shard& shard, const JsonValue::M
             return net::cluster::nodes_of(shard.wanted);
         return Status::make_not_found("Shard transfer ", from, " -> ", to, " does not exist");
     }
-    if (shard.is_moving)
+    if (shard.wanted != shard.settled)
         return Status::make_conflict("shard_id: the shard is moving; wait or abort that");
     const char* source = name == "drop_replica" ? "peer_id" : "from_peer_id";
     GRAPE_ASSIGN(const NodeId from, number_in(arguments, source));
@@ -182,7 +185,7 @@ Result<Command> plan_change(const View& view, const std::string& name,
     GRAPE_ASSIGN(std::vector<NodeId> nodes, planned_nodes(shard, operation));
     const auto target = view.catalogue->nodes.find(nodes.empty() ? 0 : nodes.back());
     if (target != view.catalogue->nodes.end() && target->second.is_gateway &&
-        replica_on(shard.hosts, target->first) == 0)
+        shard.data_on(target->first) == 0)
         return Status::make_invalid("to_peer_id: is a gateway, which stores no shards");
     return Command(net::cluster::PlaceShard{group, shard.epoch, std::move(nodes)});
 }
@@ -205,6 +208,7 @@ Result<JsonValue> describe_shards(const View& view, const std::string& name) {
     GRAPE_ASSIGN(const Numbered shards, view.catalogue->numbered_shards(name));
     const auto number = JsonValue::of_unsigned;
     JsonValue local = JsonValue::make_array(), remote = local, transfers = local, splits = local;
+    JsonValue arbiters = local;
     for (const auto& [id, group] : shards) {
         const Shard& shard = view.catalogue->shards.at(group);
         add_transfers(shard, phase_of(*view.catalogue, shard), id, transfers);
@@ -220,7 +224,12 @@ Result<JsonValue> describe_shards(const View& view, const std::string& name) {
                                     {"peer_id", number(node_of(child->founders.front()))}}),
                          *view.catalogue, shard));
         }
+        if (shard.arbiter != 0) {
+            arbiters.items().push_back(
+                object_of({{"shard_id", number(id)}, {"peer_id", number(node_of(shard.arbiter))}}));
+        }
         for (const ReplicaId each : shard.hosts) {
+            if (each == shard.arbiter) continue;
             const ReplicaReport* report = view.report_of(group, each);
             const bool leads = report != nullptr && report == view.leader_of(group);
             (node_of(each) == view.self ? local : remote)
@@ -244,6 +253,7 @@ Result<JsonValue> describe_shards(const View& view, const std::string& name) {
                                {"remote_shards", std::move(remote)},
                                {"shard_transfers", std::move(transfers)}});
     if (!splits.items().empty()) rest::set_member(out, "resharding_operations", std::move(splits));
+    if (!arbiters.items().empty()) rest::set_member(out, "arbiters", std::move(arbiters));
     GRAPE_ASSIGN(const std::string resolved, view.catalogue->resolve(name));
     if (const net::raft::Data& regions = view.catalogue->collections.at(resolved).regions) {
         GRAPE_ASSIGN(JsonValue placement, describe_placement(regions));
@@ -263,12 +273,19 @@ std::optional<Status> change_shard(net::cluster::host::Host& host, const std::st
     if (operations.size() != 1)
         return Status::make_invalid("expected an object with one operation");
     if (operations[0].first.ends_with("_sharding_key")) return std::nullopt;
-    GRAPE_TRY(host.latest_catalogue(net::cluster::gateway::kUnavailableMs).status());
-    const Result<Command> command = plan_change(*host.view(), name, operations[0]);
-    if (!command.ok()) return command.status();
-    if (std::holds_alternative<net::cluster::SplitShard>(*command))
-        GRAPE_TRY(check_no_feed(host, name));
-    return host.change_catalogue(*command, net::cluster::gateway::kUnavailableMs).status;
+    // The cluster may be giving the shard an arbiter at this moment.
+    constexpr int kAttemptsMax = 10;
+    for (int attempt = 1;; ++attempt) {
+        GRAPE_TRY(host.latest_catalogue(net::cluster::gateway::kUnavailableMs).status());
+        const Result<Command> command = plan_change(*host.view(), name, operations[0]);
+        if (!command.ok()) return command.status();
+        if (std::holds_alternative<net::cluster::SplitShard>(*command))
+            GRAPE_TRY(check_no_feed(host, name));
+        Status changed =
+            host.change_catalogue(*command, net::cluster::gateway::kUnavailableMs).status;
+        if (changed.code() != base::Code::conflict || attempt == kAttemptsMax) return changed;
+        std::this_thread::sleep_for(std::chrono::milliseconds(2 * net::cluster::kTickMs));
+    }
 }
 
 }  // namespace grape::net::server::cluster
