@@ -72,7 +72,7 @@ def a_process_for_a_cluster_never_begins_a_single_database(folder):
         server.fill()
     with Server(folder, "--uri", url, cluster__enabled=True) as server:
         assert server.count() == 3 and "cluster.enabled: is ignored" in server.log()
-    assert "not the directory of a node" in refusal_of(folder, "--bootstrap", url, GRAPE__CLUSTER__TOKEN=TOKEN)
+    assert "but not join one" in refusal_of(folder, "--bootstrap", url, GRAPE__CLUSTER__TOKEN=TOKEN)
 
 
 def snapshots_are_restored_at_the_start(folder):

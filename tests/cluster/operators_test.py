@@ -27,10 +27,10 @@ def restart(cluster, number, **settings):
 def a_node_that_cannot_answer_says_so(folder):
     with Cluster(folder) as cluster:
         wait_until(lambda: all(map(is_ready, cluster.nodes.values())))
-        restart(cluster, 3, cluster__p2p__port=PEER_PORT + 1)
+        restart(cluster, 3, cluster__p2p__port=PEER_PORT + 1, cluster__p2p__address=f"{cluster.address(3)}:{PEER_PORT}")
         wait_until(lambda: state_of(cluster, 3) == "unreachable")
         assert not is_ready(cluster[3]) and is_ready(cluster[1])
-        assert f"but it has the address {cluster.address(3)}:{PEER_PORT + 1}" in cluster[3].log()
+        assert f"but it has the port {PEER_PORT + 1}" in cluster[3].log()
         restart(cluster, 3, cluster__token="another secret for tests")
         wait_until(lambda: "is cluster.token the same" in cluster[3].log())
         assert not is_ready(cluster[3]) and state_of(cluster, 3) == "silent"

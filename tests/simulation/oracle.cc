@@ -110,6 +110,18 @@ void Oracle::forget_votes(cluster::NodeId node) {
     }
 }
 
+void Oracle::forget_after(cluster::GroupId group, uint64_t index) {
+    History& history = groups_[group];
+    history.hashes.resize(std::min<size_t>(history.hashes.size(), index + 1));
+    history.acknowledged = std::min(history.acknowledged, index);
+    history.configuration = nullptr;
+    history.leaders.clear();
+    history.votes.clear();
+    history.is_revived = true;
+    applied_.clear();
+    if (group == cluster::kMetadataGroup) catalogues_.clear();
+}
+
 void Oracle::note_applied(cluster::GroupId group, const raft::Entry& entry,
                           const ShardData& after) {
     std::vector<uint64_t>& hashes = groups_[group].hashes;
@@ -119,16 +131,22 @@ void Oracle::note_applied(cluster::GroupId group, const raft::Entry& entry,
     }
     hashes.push_back(after.hash);
     if (entry.command != nullptr && entry.command->starts_with("request ") &&
-        after.answer(*entry.command, true)->ends_with('y')) {
-        require(splits_in(*entry.command) >= groups_[group].splits, "group ", group,
-                " took a write for slots that it has given away");
+        after.answer(*entry.command, true)->ends_with('y') && !groups_[group].is_revived) {
+        require(splits_in(*entry.command) >= groups_[group].splits && !groups_[group].is_replaced,
+                "group ", group, " took a write for slots that it has given away");
         groups_[group].written_index = after.index;
     }
     if (entry.configuration != nullptr) {
         const auto before = std::exchange(groups_[group].configuration, entry.configuration);
-        if (before != nullptr) check_change(group, *before, *entry.configuration);
+        if (before != nullptr && !groups_[group].is_revived)
+            check_change(group, *before, *entry.configuration);
     }
     if (entry.call == 0) return;
+    require(!unchecked_.contains(entry.call) ||
+                after.answer(*entry.command, true)->ends_with('y') ||
+                splits_in(*entry.command) != after.ownership.splits ||
+                after.ownership.phase != cluster::Ownership::Phase::frozen,
+            "a split of group ", group, " refused an acknowledged write");
     require(applied_.emplace(entry.call, after.index).second, "a write was applied twice");
     require(!refused_.contains(entry.call), "a refused write was applied");
 }
@@ -145,11 +163,13 @@ void Oracle::note_catalogue(const cluster::Catalogue& catalogue) {
     for (const auto& [group, shard] : catalogue.shards) {
         if (shard.parent != 0) parents_.try_emplace(group, shard.parent);
         History& history = groups_[group];
-        if (shard.splits <= history.splits) continue;
         history.splits = shard.splits;
+        if (shard.parent != 0) continue;
         const auto parent = parents_.extract(group);
         if (parent.empty()) continue;
-        ++counts_.splits;
+        const cluster::Shard* old = catalogue.find_shard(parent.mapped());
+        counts_.splits += old == nullptr || old->first_slot != shard.first_slot ? 1 : 0;
+        groups_[parent.mapped()].is_replaced = old == nullptr || old->is_retired;
         require(groups_[parent.mapped()].written_index < shard.fork_index, "group ", group,
                 " lacks a write of its parent");
     }
@@ -178,6 +198,7 @@ void Oracle::note_outcome(const cluster::Outcome& outcome, uint64_t now_ms,
         refused_.insert(call.id);
         return;
     }
+    if (call.level == Level::async && outcome.result == nullptr) unchecked_.insert(call.id);
     if (call.level == Level::async) return;
     ++(is_write ? counts_.writes : counts_.reads);
     History& history = groups_[call.group];

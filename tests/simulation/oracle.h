@@ -41,7 +41,7 @@ struct ShardData {
 struct Counts {
     uint64_t events = 0, writes = 0, reads = 0, failed_calls = 0, elections = 0, crashes = 0;
     uint64_t fetches = 0, moves = 0, splits = 0, upgrades = 0, resizes = 0, sleeps = 0;
-    uint64_t renewals = 0, outdated = 0;
+    uint64_t renewals = 0, outdated = 0, arbiters = 0, restores = 0, revivals = 0;
 };
 
 class Oracle {
@@ -58,6 +58,8 @@ class Oracle {
     void note_outcome(const cluster::Outcome& outcome, uint64_t now_ms, uint64_t catalogue_index);
     // The node has got an older disk.
     void forget_votes(cluster::NodeId node);
+    // Only the entries up to this one have survived the loss of a majority.
+    void forget_after(cluster::GroupId group, uint64_t index);
     // The caller has crashed.
     void forget_call(cluster::CallId call) { calls_.erase(call); }
 
@@ -72,6 +74,8 @@ class Oracle {
         std::shared_ptr<const raft::Configuration> configuration;  // the last applied one
         uint64_t written_index = 0;  // of the last write that a client got through
         uint64_t splits = 0;         // in the newest catalogue
+        bool is_replaced = false;    // by the halves of a split
+        bool is_revived = false;     // its voters change at once, and old entries count again
         std::map<uint64_t, cluster::ReplicaId> leaders;                               // by term
         std::map<std::pair<uint64_t, cluster::ReplicaId>, cluster::ReplicaId> votes;  // term, voter
     };
@@ -89,6 +93,7 @@ class Oracle {
     std::unordered_map<cluster::CallId, Running> calls_;
     std::unordered_map<cluster::CallId, uint64_t> applied_;  // the index
     std::set<cluster::CallId> refused_;
+    std::set<cluster::CallId> unchecked_;  // async writes that were acknowledged without a result
 };
 
 }  // namespace grape::simulation

@@ -45,6 +45,8 @@ class Recovery {
     void replace_sleeping_leader();
     void return_to_old_disk();
     void change_data();
+    void cut_one_link();
+    void lose_majority();
 
   private:
     // These return the reason why the cluster has not recovered yet, or an empty string.
@@ -98,10 +100,14 @@ size_t Recovery::count_neighbours(const Shard& shard, NodeId without, NodeId id)
 
 std::string Recovery::misplaced(const Shard& shard) const {
     if (shard.replicas != 0 && shard.replicas <= shard.wanted.size()) return "too many replicas";
+    if (shard.arbiter != 0 &&
+        (shard.wanted.size() != 2 || cluster::node_of(shard.arbiter) == lost_))
+        return "a useless arbiter";
     const std::shared_ptr<const Catalogue> catalogue = world_.catalogue();
     for (const auto& [to, node] : catalogue->nodes) {
         if (!can_take(shard, to)) continue;
         if (shard.replicas != 0) return "too few replicas";
+        if (shard.wanted.size() == 2 && shard.arbiter == 0) return "no arbiter";
         for (const NodeId from : cluster::nodes_of(shard.wanted)) {
             if (count_neighbours(shard, from, to) < count_neighbours(shard, from, from))
                 return "replicas that need not share a zone";
@@ -120,7 +126,8 @@ std::string Recovery::misplaced() const {
             return base::cat("node ", id, " lacks its zone");
     }
     for (const auto& [group, shard] : catalogue->shards) {
-        const std::string reason = group == kMetadataGroup ? "" : misplaced(shard);
+        const std::string reason =
+            group == kMetadataGroup || cluster::is_staged(shard.collection) ? "" : misplaced(shard);
         if (!reason.empty()) return base::cat("group ", group, " has ", reason);
     }
     return "";
@@ -140,7 +147,9 @@ void Recovery::call_groups(NodeId id, size_t voters_min) {
     const std::shared_ptr<const Catalogue> catalogue = world_.catalogue();
     if (!catalogue->nodes.contains(id) || catalogue->nodes.at(id).is_leaving) return;
     for (const auto& [group, shard] : catalogue->shards) {
-        if (std::min(shard.wanted.size(), shard.settled.size()) < voters_min) continue;
+        const bool has_arbiter = shard.arbiter != 0 && !shard.is_moving;
+        if (std::min(shard.wanted.size(), shard.settled.size()) + has_arbiter < voters_min)
+            continue;
         const raft::Data request = world_.request_for(id, group);
         world_.call(id, {0, group, Level::linearizable, request, kAnswerMs}, check_answer);
         const Level level = voters_min == 1 ? Level::all : Level::quorum;
@@ -240,6 +249,65 @@ void Recovery::change_data() {
     call_everywhere();
 }
 
+// A node without a majority of its own links still gets its writes to the leaders.
+void Recovery::cut_one_link() {
+    const std::shared_ptr<const Catalogue> catalogue = world_.catalogue();
+    const auto& [group, shard] = *catalogue->shards.rbegin();
+    if (catalogue->format < 5 || shard.settled.size() < 3 || group == kMetadataGroup ||
+        world_.leader_of(group) == nullptr)
+        return;
+    const NodeId leader = cluster::node_of(world_.leader_of(group)->id());
+    const NodeId id = cluster::node_of(shard.settled[leader == cluster::node_of(shard.settled[0])]);
+    world_.weather.cut_links = {{id, leader}, {leader, id}};
+    world_.run_for(5000);
+    world_.call(id, {0, group, Level::quorum, world_.request_for(id, group), kAnswerMs},
+                check_answer);
+    wait_for_calls();
+    world_.weather = {};
+    world_.run_for(3000);
+    wait_until_settled(true);
+}
+
+// The loss hits writes, and perhaps a move or a split. The oracle keeps what the statement
+// promises.
+void Recovery::lose_majority() {
+    const std::shared_ptr<const Catalogue> before = world_.catalogue();
+    std::set<NodeId> lost = {lost_};
+    for (const NodeId id : world_.machines()) {
+        if (!before->nodes.contains(id) || world_.chance(500)) lost.insert(id);
+    }
+    if (std::ranges::all_of(before->nodes,
+                            [&](const auto& each) { return lost.contains(each.first); }))
+        return;
+    const auto& [last, plan] = *before->shards.rbegin();
+    const cluster::PlaceShard move = {
+        last, plan.epoch, {before->nodes.begin()->first, before->last_node}};
+    const NodeId any = before->nodes.begin()->first;
+    world_.call(any, {0, kMetadataGroup, Level::quorum,
+                      cluster::encode_command(world_.chance(500) ? cluster::Command(move)
+                                                                 : cluster::SplitShard{last}),
+                      kAnswerMs});
+    for (uint64_t left = world_.between(1, 12); left != 0; --left) {
+        for (const auto& [group, shard] : before->shards) {
+            if (group != kMetadataGroup)
+                world_.call(any,
+                            {0, group, Level::quorum, world_.request_for(any, group), kAnswerMs});
+        }
+        world_.run_for(world_.between(0, world_.chance(500) ? 10 : 600));
+    }
+    std::set<std::string> names;
+    for (const GroupId each : world_.revive_without(lost))
+        names.insert(world_.catalogue()->shards.at(each).collection);
+    world_.run_for(kElectMs);
+    for (const std::string& name : names) {
+        world_.call(world_.catalogue()->nodes.begin()->first,
+                    {0, kMetadataGroup, Level::quorum,
+                     cluster::encode_command(cluster::RemoveCollection{name}), kAnswerMs});
+    }
+    wait_until_settled(true);
+    call_everywhere();
+}
+
 // A removed node may never learn that, and go on asking for votes.
 void Recovery::fall_asleep() {
     uint64_t sent_ms = world_.now_ms();
@@ -296,9 +364,13 @@ void check_recovery(World& world, Counts& counts, NodeId lost,
     recovery.wait_until_settled(true);
     recovery.return_to_old_disk();
     recovery.change_data();
+    recovery.cut_one_link();
     recovery.fall_asleep();
     counts.sleeps += count_sleeping_groups(world);
     recovery.replace_sleeping_leader();
+    for (const auto& [group, shard] : world.catalogue()->shards)
+        counts.arbiters += shard.arbiter != 0;
+    recovery.lose_majority();
 }
 
 }  // namespace grape::simulation

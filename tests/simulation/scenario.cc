@@ -44,7 +44,8 @@ class Scenario {
     NodeId any_machine() { return any_of(world_.machines()); }
     NodeId any_victim();
     void command(const cluster::Command& command);
-    void call_any_group();
+    void call_group(GroupId group);
+    bool is_frozen(GroupId group) const;
     void run_calls(uint64_t duration_ms);
 
     void crash();
@@ -69,6 +70,7 @@ class Scenario {
     void change_collections();
     void move_alias();
     void split();
+    void restore();
     void change_replication();
     void upgrade();
     void strain();
@@ -86,7 +88,7 @@ class Scenario {
     NodeId lost_ = 0;
     std::vector<cluster::ReplicaKey> stalled_;
     bool has_damaged_ = false, has_had_long_partition_ = false, has_outvoted_ = false;
-    uint64_t last_key_ = 0;
+    uint64_t last_key_ = 0, last_task_ = 0;
 };
 
 Scenario::Scenario(uint64_t seed, Counts& counts)
@@ -132,6 +134,7 @@ Scenario::Scenario(uint64_t seed, Counts& counts)
                               &Scenario::forget_entries,
                               &Scenario::split,
                               &Scenario::split,
+                              &Scenario::restore,
                               &Scenario::change_replication,
                               &Scenario::strain,
                               &Scenario::rest}) {
@@ -151,9 +154,10 @@ NodeId Scenario::any_victim() {
 }
 
 void Scenario::command(const cluster::Command& command) {
-    uint64_t* count = std::holds_alternative<cluster::PlaceShard>(command)    ? &counts_.moves
-                      : std::holds_alternative<cluster::SetReplicas>(command) ? &counts_.resizes
-                                                                              : nullptr;
+    uint64_t* count = std::holds_alternative<cluster::PlaceShard>(command)      ? &counts_.moves
+                      : std::holds_alternative<cluster::SetReplicas>(command)   ? &counts_.resizes
+                      : std::holds_alternative<cluster::FinishRestore>(command) ? &counts_.restores
+                                                                                : nullptr;
     world_.call(
         any_machine(),
         {0, kMetadataGroup, Level::quorum, cluster::encode_command(command), kCallTimeoutMs},
@@ -163,14 +167,14 @@ void Scenario::command(const cluster::Command& command) {
         });
 }
 
-void Scenario::call_any_group() {
+void Scenario::call_group(GroupId group) {
     static constexpr Level kLevels[] = {Level::quorum,   Level::quorum,       Level::quorum,
                                         Level::async,    Level::all,          Level::session,
                                         Level::eventual, Level::linearizable, Level::linearizable};
-    const GroupId group = any_of(world_.catalogue()->shards).first;
     const Level level = group == kMetadataGroup ? Level::linearizable : any_of(std::span(kLevels));
     const NodeId id = any_machine();
-    if (world_.catalogue()->shards.at(group).parent != 0) return;
+    const cluster::Shard* shard = world_.catalogue()->find_shard(group);
+    if (shard == nullptr || shard->parent != 0) return;
     // A request of a client confirms the catalogue of its own node.
     const NodeId only = group == kMetadataGroup && world_.chance(700) ? id : 0;
     world_.call(id, {0, group, level, world_.request_for(id, group),
@@ -181,7 +185,7 @@ void Scenario::run_calls(uint64_t duration_ms) {
     const uint64_t end_ms = world_.now_ms() + duration_ms;
     while (world_.now_ms() < end_ms) {
         world_.run_for(world_.chance(600) ? world_.between(0, 5) : world_.between(0, 700));
-        call_any_group();
+        call_group(any_of(world_.catalogue()->shards).first);
     }
 }
 
@@ -289,7 +293,7 @@ void Scenario::forget_entries() {
 // Once in a run, while two other replicas have the data.
 void Scenario::damage_data() {
     const auto [group, shard] = any_of(world_.catalogue()->shards);
-    if (has_damaged_ || group == kMetadataGroup || shard.is_moving || shard.parent != 0 ||
+    if (has_damaged_ || group == kMetadataGroup || shard.is_moving || !shard.is_listed() ||
         !is_redundant_)
         return;
     const cluster::ReplicaId victim = any_of(shard.wanted);
@@ -377,13 +381,53 @@ void Scenario::move_alias() {
         });
 }
 
+// Returns whether the log of a replica ends with a step of a split.
+bool Scenario::is_frozen(GroupId group) const {
+    return std::ranges::any_of(world_.machines(), [&](NodeId id) {
+        const cluster::Replica* replica =
+            world_.node(id) ? world_.node(id)->find_replica(group) : nullptr;
+        const raft::Log* log = replica ? &replica->group().log() : nullptr;
+        if (log == nullptr || log->last_index() == log->snapshot().index) return false;
+        const raft::Data& last = log->at(log->last_index()).command;
+        return last != nullptr && cluster::decode_step(*last);
+    });
+}
+
 void Scenario::split() {
     const auto [group, shard] = any_of(world_.catalogue()->shards);
+    if (shard.child != 0 && world_.chance(700)) return;
     if (shard.child != 0)
         return command(cluster::AdvanceSplit{shard.child, cluster::AdvanceSplit::Step::unwanted});
-    if (world_.catalogue()->shards.size() < 7) command(cluster::SplitShard{group});
-    if (world_.chance(500)) run_calls(world_.between(0, 1000));
+    if (world_.catalogue()->shards.size() < 8) command(cluster::SplitShard{group});
+    // Most faults should hit the short freeze.
+    for (int left = world_.chance(700) ? 600 : 0; left != 0 && !is_frozen(group); --left) {
+        world_.run_for(10);
+        if (world_.chance(100)) call_group(group);
+    }
+    for (uint64_t left = world_.between(0, 6); left != 0;
+         --left, world_.run_for(world_.between(0, 9)))
+        call_group(group);
     if (world_.chance(300)) (this->*any_of(actions_))();
+}
+
+// Like a gateway, which stages a shard and then replaces a collection or one of its shards. Any
+// step may be lost, and the janitor may end the task meanwhile.
+void Scenario::restore() {
+    const auto [group, shard] = any_of(world_.catalogue()->shards);
+    if (group == kMetadataGroup || !shard.is_listed() || cluster::is_staged(shard.collection))
+        return;
+    const uint64_t key = ++last_task_;
+    const std::string staged = cluster::staged_name(shard.collection, key);
+    command(cluster::SetTask{key, {any_machine(), staged}});
+    run_calls(world_.between(0, 500));
+    command(cluster::AddCollection{staged, "seed", 1, is_redundant_ ? 3u : 2u});
+    run_calls(world_.between(0, 1500));
+    if (world_.chance(300)) (this->*any_of(actions_))();
+    if (world_.chance(200)) command(cluster::EndTask{key});
+    command(
+        cluster::FinishRestore{key, {"restored"}, world_.chance(500) ? group : 0, shard.splits});
+    run_calls(world_.between(0, 500));
+    command(cluster::EndTask{key});
 }
 
 void Scenario::change_replication() {

@@ -54,7 +54,9 @@ int main(int count, char** words) {
                   " requested moves, ", counts.splits, " splits, ", counts.resizes,
                   " changes of replication, ", counts.upgrades, " upgrades, ", counts.sleeps,
                   " sleeping groups, ", counts.renewals, " renewed replicas, ", counts.outdated,
-                  " outdated ones\n", seeds - failures, " passed, ", failures, " failed, 0 skipped")
+                  " outdated ones, ", counts.restores, " restores, ", counts.arbiters,
+                  " arbiters, ", counts.revivals, " revivals\n", seeds - failures, " passed, ",
+                  failures, " failed, 0 skipped")
                   .c_str());
     return failures == 0 ? 0 : 1;
 }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "net/cluster/revival.h"
+
 namespace grape::simulation {
 
 using cluster::Job;
@@ -120,6 +122,7 @@ void World::crash(NodeId id) {
     machine.unstored.clear();
     machine.unapplied.clear();
     machine.forks.clear();
+    machine.halves.clear();
     for (auto& [replica, data] : machine.data) {
         data.current = data.durable = chance(500) ? data.current : data.durable;
     }
@@ -225,6 +228,7 @@ ShardData World::data_of(cluster::ReplicaId replica, bool durable) {
 void World::tick(Machine& machine) {
     step(machine, cluster::Tick{});
     if (measures && now_ms_ % 1000 < cluster::kTickMs) measure(machine);
+    if (now_ms_ % 1000 < cluster::kTickMs) make_halves(machine);
     on(machine, now_ms_ + cluster::kTickMs, [this, &machine] { tick(machine); });
 }
 
@@ -240,7 +244,11 @@ void World::carry_out(Machine& machine) {
     for (auto& [to, message] : effects.messages) send(machine, to, std::move(message));
     if (const auto& catalogue = effects.batch.catalogue) {
         oracle.note_catalogue(*catalogue);
-        if (catalogue->index > catalogue_->index) check_format(*(catalogue_ = catalogue));
+        if (catalogue->index > catalogue_->index) {
+            check_format(*catalogue);
+            check_halves(*catalogue_, *catalogue);
+            catalogue_ = catalogue;
+        }
     }
     if (!effects.batch.empty()) {
         machine.unstored.push_back(std::move(effects.batch));
@@ -312,6 +320,7 @@ void World::store(Machine& machine, const cluster::Batch& batch) {
 }
 
 void World::start_job(Machine& machine, Job job) {
+    if (job.kind == Job::Kind::cancel) return;
     uint64_t time_ms = now_ms_ + disk_ms(machine);
     if (job.kind == Job::Kind::fetch && job.node != machine.disk.id) time_ms += between(10, 2000);
     if (job.kind == Job::Kind::renew)
@@ -331,6 +340,7 @@ void World::start_job(Machine& machine, Job job) {
 void World::run_job(Machine& machine, const Job& job) {
     const cluster::Replica* replica = machine.node->find_replica(job.replica.group);
     if (replica == nullptr || replica->group().id() != job.replica.id) return;
+    require(!replica->is_arbiter(), "the arbiter ", job.replica.id, " got a job");
     Data& data = machine.data[job.replica.id];
     if (job.kind == Job::Kind::apply) return apply(machine, job);
     if (job.kind == Job::Kind::fetch || job.kind == Job::Kind::renew) return fetch(machine, job);
@@ -352,24 +362,108 @@ void World::apply(Machine& machine, const Job& job) {
         result = data.apply(entry);
         oracle.note_applied(job.replica.group, entry, data);
         const cluster::Ownership& state = data.ownership;
-        if (state.fork_index == data.index) {
+        const auto step = entry.command ? cluster::decode_step(*entry.command) : std::nullopt;
+        if (state.fork_index == data.index && step->kind == cluster::SplitStep::Kind::freeze) {
+            end_halves(machine, job.replica.group, data);
+        } else if (state.fork_index == data.index) {
             require(machine.format != 0, "a node of the format 0 got a step of a split");
             oracle.note_fork(state.child, data);
             if (!chance(100)) machine.forks[state.child] = data;  // or the disk is too full
         }
         if (state.splits != splits) check_child(state.child, state.fork_index);
     }
-    step(machine, cluster::Applied{job.replica, job.first_index, std::move(results)});
+    step(machine, cluster::Applied{job.replica, job.first_index, std::move(results),
+                                   data.ownership.phase != cluster::Ownership::Phase::open});
+}
+
+// A copy takes some seconds, and may fail.
+void World::make_halves(Machine& machine) {
+    const std::shared_ptr<const cluster::Catalogue> catalogue = machine.node->view().catalogue;
+    for (const auto& [group, shard] : catalogue->shards) {
+        const cluster::ReplicaKey key = {group, shard.data_on(machine.disk.id)};
+        if (shard.heir == 0 || key.id == 0) continue;
+        cluster::Halved& own = machine.halves[group];
+        if (own.child == shard.child || chance(500)) continue;
+        const ShardData data = data_of(key.id, false);
+        const bool fails = data.index == 0 || data.ownership.child >= shard.child || chance(100);
+        own = {key, fails ? 0 : shard.child, fails};
+        step(machine, cluster::Halved(own));
+    }
+}
+
+// The halves get the same index, but none of the steps of the split.
+void World::end_halves(Machine& machine, cluster::GroupId parent, const ShardData& data) {
+    const cluster::Shard* shard = catalogue_->find_shard(parent);
+    if (shard == nullptr || shard->child != data.ownership.child) return;
+    ShardData half = data;
+    half.ownership = {.splits = data.ownership.splits};
+    for (const cluster::GroupId each : {shard->child, shard->heir}) {
+        oracle.note_fork(each, half);
+        if (machine.halves[parent].child == shard->child && !chance(50)) machine.forks[each] = half;
+    }
+}
+
+void World::check_halves(const cluster::Catalogue& before, const cluster::Catalogue& now) {
+    for (const auto& [group, shard] : before.shards) {
+        const cluster::Shard* later = now.find_shard(group);
+        if (shard.heir == 0 || later == nullptr || !later->is_retired) continue;
+        for (const cluster::GroupId each : {shard.child, shard.heir}) {
+            if (const cluster::Shard* half = now.find_shard(each))
+                check_child(each, half->fork_index);
+        }
+    }
+}
+
+std::vector<cluster::GroupId> World::revive_without(const std::set<NodeId>& lost) {
+    const auto stored_on = [](const Machine& machine) {
+        cluster::StoredNode stored = machine.disk;
+        stored.catalogue = *machine.stored_catalogue;
+        for (const auto& [id, data] : machine.data) stored.applied[id] = data.durable.index;
+        return stored;
+    };
+    std::vector<cluster::Remains> remains;
+    for (auto& [id, machine] : machines_) {
+        crash(id);
+        if (!lost.contains(id)) remains.push_back(cluster::remains_of(stored_on(machine)));
+    }
+    const uint64_t last_replica =
+        (cluster::newest_catalogue(remains).last_serial + 1) * cluster::kNodeIdEnd;
+    const cluster::Revival revival = cluster::revive(remains, random_());
+    const cluster::Catalogue& catalogue =
+        *(catalogue_ = std::make_shared<const cluster::Catalogue>(revival.catalogue));
+    oracle.forget_after(cluster::kMetadataGroup, 0);
+    std::vector<cluster::GroupId> gone;
+    for (const auto& [group, shard] : catalogue.shards) {
+        const auto loss = std::ranges::find(revival.losses, group, &cluster::Loss::group);
+        uint64_t kept =
+            loss == revival.losses.end() && shard.is_listed() ? oracle.acknowledged(group) : 0;
+        for (const cluster::ReplicaId each : shard.hosts)
+            kept = std::max(kept, data_of(each, true).index);
+        if (loss != revival.losses.end() && loss->is_total) gone.push_back(group);
+        if (shard.reviver != 0 || shard.founders.front() > last_replica ||
+            loss != revival.losses.end())
+            oracle.forget_after(group, std::max(kept, shard.fork_index));
+    }
+    for (auto& [id, machine] : machines_) {
+        if (!catalogue.nodes.contains(id)) continue;
+        machine.stored_catalogue = catalogue_;
+        cluster::StoredNode stored = stored_on(machine);
+        store(machine, cluster::follow_revival(stored));
+        upgrade(id);
+        start(id);
+    }
+    ++counts_.revivals;
+    return gone;
 }
 
 // When the parent first deletes points, they must be as safe as an acknowledged write.
 void World::check_child(cluster::GroupId child, uint64_t fork_index) {
     const cluster::Shard* shard = catalogue_->find_shard(child);
     if (shard == nullptr || !checked_children_.insert(child).second) return;
-    const auto count = std::ranges::count_if(shard->founders, [&](cluster::ReplicaId each) {
+    const auto count = std::ranges::count_if(shard->wanted, [&](cluster::ReplicaId each) {
         return data_of(each, true).index >= fork_index;
     });
-    require(static_cast<size_t>(count) > shard->founders.size() / 2, "group ", child,
+    require(static_cast<size_t>(count) > shard->wanted.size() / 2, "group ", child,
             " has too few copies of the points that its parent deletes");
 }
 
@@ -380,7 +474,7 @@ void World::fetch(Machine& machine, const Job& job) {
                             machine.forks.extract(job.replica.group).mapped());
     const cluster::Node* source = job.node == machine.disk.id ? nullptr : node(job.node);
     const cluster::Replica* replica = source ? source->find_replica(job.replica.group) : nullptr;
-    if (replica == nullptr || replica->refuses_reads() ||
+    if (replica == nullptr || replica->refuses_reads() || replica->is_arbiter() ||
         weather.cut_links.contains({job.node, machine.disk.id})) {
         const uint64_t index = renews ? 0 : machine.data[job.replica.id].durable.index;
         return step(machine, cluster::Synced{job.replica, index, true});

@@ -53,6 +53,8 @@ class World {
     void tamper(cluster::ReplicaId replica);
     // Returns a function that gives the node its present disk back. The node must be stopped then.
     std::function<void()> copy_disk(NodeId id);
+    // Stops all nodes, and lets the others go on without these. Returns the shards that are lost.
+    std::vector<cluster::GroupId> revive_without(const std::set<NodeId>& lost);
     // These three do nothing if the node is not running.
     void tell(NodeId id, cluster::Event event);
     void stall(cluster::ReplicaKey replica, bool is_stalled);
@@ -95,6 +97,8 @@ class World {
         std::string zone;
         std::vector<uint64_t> link_free_ms;           // by receiver
         std::map<cluster::GroupId, ShardData> forks;  // by child
+        // By parent: the child of the split whose halves are being made, or follow it.
+        std::map<cluster::GroupId, cluster::Halved> halves;
         std::deque<cluster::Batch> unstored;
         std::deque<cluster::Job> unapplied;
         uint64_t disk_free_ms = 0, applier_free_ms = 0, paused_until_ms = 0;
@@ -135,6 +139,9 @@ class World {
     void apply(Machine& machine, const cluster::Job& job);
     void fetch(Machine& machine, const cluster::Job& job);
     void measure(Machine& machine);
+    void make_halves(Machine& machine);
+    void end_halves(Machine& machine, cluster::GroupId parent, const ShardData& data);
+    void check_halves(const cluster::Catalogue& before, const cluster::Catalogue& now);
     void check_child(cluster::GroupId child, uint64_t fork_index);
     void receive_copy(Machine& machine, cluster::ReplicaKey key, const ShardData& copy,
                       bool renews = false);
