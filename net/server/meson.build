@@ -40,7 +40,7 @@ descriptor_source = custom_target('descriptor_source', input: descriptor_set, ou
 call_needs = [http_dep, dependency('libarchive'), dependency('yaml-cpp', include_type: 'system')]
 call_lib = static_library('grape_call', dashboard_sources,
   'access/keys.cc', 'access/rights.cc', 'access/token.cc', 'call/call.cc', 'call/change_stream.cc', 'call/feeds.cc',
-  'call/key_copy.cc', 'call/leases.cc',
+  'call/fair_pool.cc', 'call/key_copy.cc', 'call/leases.cc', 'call/revocations.cc',
   'call/own_routes.cc', 'call/provider.cc', 'call/quotas.cc', 'call/shares.cc',
   'call/snapshot_routes.cc', 'call/workers.cc', 'dashboard/files.cc', 'report/audit_log.cc',
   'report/collection_costs.cc', 'report/log.cc', 'report/statistics.cc', 'settings/placeholder.cc',

@@ -70,7 +70,7 @@ class RestCall final : public call::Call {
         if (!authorize(*permission, match_->part("collection_name"))) return;
         if (std::optional<rest::HttpReply> wrong = rest::check_parameters(match_->query))
             return fail(*std::move(wrong));
-        if (is_download()) return submit(call::Workers::Kind::stream);
+        if (is_download()) return submit(call::Workers::Kind::transfer);
         if (match_->route->operation == "stream_changes")
             last_event_id_ = head.header("last-event-id");
         encoding_ = head.header("content-encoding");
@@ -82,7 +82,8 @@ class RestCall final : public call::Call {
             return fail(rest::error_reply(415, "content-encoding: not supported for streams"));
         }
         content_type_ = head.header("content-type");
-        run_with_stream(*permission);
+        run_with_stream(*permission, is_upload() ? call::Workers::Kind::transfer
+                                                 : call::Workers::Kind::point_stream);
     }
 
   private:
@@ -191,16 +192,11 @@ class RestCall final : public call::Call {
         headers_.emplace_back("content-disposition", "attachment");
         headers_.emplace_back("x-request-id", request_id_);
         exchange_->begin_response({200, std::move(headers_), *size});
-        const base::Status sent = snapshots::read_parts(*file, [this](std::string_view part) {
-            return exchange_->write(part) ? base::Status() : base::Status::make_cancelled();
-        });
-        if (sent.code() == base::Code::cancelled) return;  // the client has left
-        if (!sent.ok()) {
-            error_status_ = 500;
-            error_ = sent.message();
-            record(error_status_);
-            return exchange_->abort();
-        }
+        base::Status written;
+        const base::Status sent = snapshots::read_parts(
+            *file, [&](std::string_view part) { return written = write_part(part); });
+        if (!written.ok()) return break_off(access_error(written));
+        if (!sent.ok()) return break_off(rest::error_reply(500, sent.message()));
         record(200);
         exchange_->finish();
     }

@@ -43,6 +43,7 @@ Status open_services(call::Services& services) {
     services.snapshots.delete_leftovers();  // now that no other server has the database open
     GRAPE_TRY(services.quotas.load());
     services.site.buffers.received.set_bytes_max(settings.buffered_max_mb << 20);
+    services.site.ownership_us = settings.idle_timeout_s * 1'000'000;
     services.site.handler = [&services](const http::Head& head, const auto& exchange) {
         const bool is_grpc = services.settings.enable_grpc && grpc::is_grpc(head);
         (is_grpc             ? grpc::start_call
@@ -58,7 +59,9 @@ Server::~Server() {
     services_.feeds.close();
     if (loop_ != nullptr) loop_->shut_down(0);
     if (loop_ != nullptr) loop_->join();
-    services_.workers.close();  // before the loops are destroyed, because workers wake them
+    // Before the loops are destroyed, because these threads wake them.
+    services_.revocations.close();
+    services_.workers.close();
 }
 
 Status Server::start() {
@@ -66,6 +69,10 @@ Status Server::start() {
     GRAPE_TRY(call::add_provider(settings, services_.models));
     if (services_.program.owns_process) raise_limit_of_files();
     services_.limits.connections_max = std::min(settings.connections_max, possible_connections());
+    // Without keys, there is only one client, so a new connection cannot have a better claim.
+    if (settings.has_key())
+        services_.limits.strangers_min =
+            std::clamp<uint64_t>(services_.limits.connections_max / 16, 1, 256);
     services_.limits.idle_timeout_ms = settings.idle_timeout_s * 1000;
     services_.limits.client_timeout_ms = settings.client_timeout_s * 1000;
     GRAPE_TRY(load_certificates(settings));
@@ -130,6 +137,7 @@ Status Server::stop() {
     if (loop_ != nullptr) loop_->join();
     services_.snapshots.stop();
     const Status left = services_.cluster != nullptr ? services_.cluster->stop() : Status();
+    services_.revocations.close();
     services_.workers.close();
     GRAPE_TRY(left);
     if (sharing_ != nullptr) {

@@ -186,7 +186,7 @@ void UrlCall::start(const http::Head& head) {
         if (!authorize(access::permission_of(route_->permission), "")) return;
         return exchange_->collect_body(
             kShortBodyBytesMax, [this, self = shared_from_this()](const Status& received) {
-                received.ok() ? submit(call::Workers::Kind::stream) : answer(received);
+                received.ok() ? submit(call::Workers::Kind::transfer) : answer(received);
             });
     }
     // Without any right to write, the call gets the error of its route from a worker for reads.
@@ -248,16 +248,18 @@ void UrlCall::back_up(capi::shared::Reader& arguments) {
     if (!arguments.done()) return answer(Status::make_invalid("request: the message is damaged"));
     describe(collection);
     bool has_begun = false;
+    Status written;
     const Status sent =
         send_backup(services_, std::string(collection), [&](std::string_view message) {
             if (!std::exchange(has_begun, true))
                 exchange_->begin_response({200, {{"x-request-id", request_id_}}, std::nullopt});
-            return exchange_->write(message) ? Status() : Status::make_cancelled();
+            return written = write_part(message);
         });
     if (!has_begun) return answer(sent);
     capi::shared::Writer message;
     remote::Outcome{sent}.pass(message);
-    if (!exchange_->write(remote::finish_message(message, remote::kOutcome))) return;
+    if (written.ok()) written = write_part(remote::finish_message(message, remote::kOutcome));
+    if (!written.ok()) return break_off(access_error(written));
     error_status_ = sent.ok() ? 200 : 500;
     error_ = sent.message();
     record(error_status_);

@@ -80,8 +80,10 @@ int Connection::release() {
     return socket;
 }
 
-void Connection::start(const MakeProtocol& make_protocol, std::function<void()> wake) {
+void Connection::start(const MakeProtocol& make_protocol, std::function<void()> wake,
+                       Assign assign) {
     if (uv_is_closing(handle()) != 0) return;
+    assign_ = std::move(assign);
     sockaddr_storage address = {};
     int size = sizeof(address);
     uv_tcp_getpeername(&socket_, reinterpret_cast<sockaddr*>(&address), &size);
@@ -105,6 +107,8 @@ void Connection::with_protocol(Action action) {
         acting = this;
         action();
         acting = nullptr;
+        // The first response must tell the client if it is also the last.
+        if (!client_) follow_client(protocol_->state());
         send_output();
         if (protocol_ != nullptr) apply_state();
     } catch (const std::bad_alloc&) {
@@ -178,9 +182,15 @@ void Connection::write_later(size_t offset) {
     is_writing_ = true;
 }
 
+void Connection::follow_client(const Protocol::State& state) {
+    is_idle_.store(state.is_idle, std::memory_order_relaxed);
+    const auto client = state.is_anonymous ? std::nullopt : std::optional(state.client);
+    if (std::exchange(client_, client) != client && !assign_(client)) protocol_->shut_down();
+}
+
 void Connection::apply_state() {
     const Protocol::State state = protocol_->state();
-    is_anonymous_ = state.is_anonymous;
+    follow_client(state);
     if (state.is_finished && !is_writing_) return linger();
     set_reading(state.wants_input);
     const Wait wait = is_writing_ ? Wait::client : state.wait;

@@ -8,8 +8,10 @@
 
 #include <uv.h>
 
+#include <atomic>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -34,13 +36,17 @@ class Connection {
     void adopt(uv_loop_t* loop, int socket);
     // Instead of start(): returns the socket, or -1, and closes this object.
     int release();
-    void start(const MakeProtocol& make_protocol, std::function<void()> wake);
+    // Calls `assign` when the connection gets another client, or none. If that returns false, the
+    // connection accepts no further requests.
+    using Assign = std::function<bool(std::optional<const void*> client)>;
+    void start(const MakeProtocol& make_protocol, std::function<void()> wake, Assign assign);
     // Sends the output of the protocol and applies its state.
     void pump();
     void shut_down();
     void check_deadline();
     void close();
-    bool is_anonymous() const { return is_anonymous_; }
+    // Any thread may read it.
+    const std::atomic<bool>& is_idle() const { return is_idle_; }
 
   private:
     uv_stream_t* stream() { return reinterpret_cast<uv_stream_t*>(&socket_); }
@@ -52,6 +58,7 @@ class Connection {
     void receive(ssize_t size);
     void send_output();
     void write_later(size_t offset);
+    void follow_client(const Protocol::State& state);
     void apply_state();
     void set_reading(bool is_wanted);
     void restart_deadline();
@@ -66,7 +73,10 @@ class Connection {
     uv_shutdown_t shutdown_ = {};
     std::unique_ptr<Protocol> protocol_;  // null while the connection lingers or closes
     std::string output_;
-    bool is_writing_ = false, is_reading_ = false, is_shut_down_ = false, is_anonymous_ = false;
+    bool is_writing_ = false, is_reading_ = false, is_shut_down_ = false;
+    Assign assign_;
+    std::optional<const void*> client_;
+    std::atomic<bool> is_idle_ = false;
     Wait wait_ = Wait::server;
     uint64_t deadline_ms_ = UINT64_MAX;
     uint64_t linger_end_ms_ = 0;

@@ -18,6 +18,7 @@
 #include "core/base/mutex.h"
 #include "core/base/thread.h"
 #include "net/transport/connection.h"
+#include "net/transport/seats.h"
 
 namespace grape::net::transport {
 
@@ -98,16 +99,12 @@ class UvLoop final : public Loop {
         MakeProtocol make_protocol;
         uint64_t number;  // orders the connections of all threads by their age
     };
-    struct Place {
-        UvLoop* loop;
-        uint64_t id;
-    };
     struct Shared {
+        explicit Shared(Limits& limits) : seats(limits) {}
+
         std::atomic<size_t> in_transit = 0;
         std::atomic<uint64_t> last_number = 0;
-        base::Mutex mutex;
-        // By number. It includes connections that have authenticated since their start.
-        std::map<uint64_t, Place> maybe_anonymous GRAPE_GUARDED_BY(mutex);
+        Seats seats;
     };
 
     template <typename Handle>
@@ -145,7 +142,7 @@ class UvLoop final : public Loop {
         const uint64_t number = ++shared_->last_number;
         const bool may_move = shared_->in_transit < kInTransitMax;
         UvLoop& chosen = may_move ? *std::exchange(turn_, turn_->next_) : *this;
-        if (&chosen == this) return start(connection, make_protocol_, number, may_move);
+        if (&chosen == this) return start(connection, make_protocol_, number);
         chosen.take({connection.release(), make_protocol_, number});
     }
 
@@ -160,54 +157,37 @@ class UvLoop final : public Loop {
     }
 
     // `connection` is the latest result of make_connection().
-    void start(Connection& connection, const MakeProtocol& make_protocol, uint64_t number,
-               bool may_move) {
-        if (++limits_.connections > limits_.connections_max) {
-            if (UvLoop* const owner = make_room(may_move); owner != this) {
-                --limits_.connections;
-                if (owner == nullptr) return connection.close();
-                return owner->take({connection.release(), make_protocol, number});
-            }
-        }
-        counted_.emplace(last_id_, number);
-        connection.start(make_protocol, [this, id = last_id_] { wake(id); });
-        if (!connection.is_anonymous()) return;
-        const base::MutexLock lock(shared_->mutex);
-        shared_->maybe_anonymous.emplace(number, Place{this, last_id_});
+    void start(Connection& connection, const MakeProtocol& make_protocol, uint64_t number) {
+        const uint64_t id = last_id_;
+        if (!apply(shared_->seats.enter(number, {this, id}, connection.is_idle())))
+            return connection.close();
+        seated_.emplace(id, number);
+        connection.start(
+            make_protocol, [this, id] { wake(id); },
+            [this, number](std::optional<const void*> client) {
+                return apply(shared_->seats.assign(number, client));
+            });
     }
 
-    // Returns the loop of the oldest anonymous connection, or null. If it is this loop, the
-    // connection is closed. A young one may be a client whose key is still on its way.
-    UvLoop* make_room(bool may_move) {
-        while (const std::optional<Place> oldest = next_to_evict(may_move)) {
-            if (oldest->loop != this) return oldest->loop;
-            Connection& connection = connections_.at(oldest->id);
-            if (!connection.is_anonymous()) continue;
-            connection.close();
-            return this;
-        }
-        return nullptr;
+    // Returns whether the connection has a seat.
+    bool apply(const Seats::Verdict& verdict) {
+        if (verdict.evicted)
+            static_cast<UvLoop*>(verdict.evicted->loop)->evict(verdict.evicted->id);
+        return verdict.has_seat;
     }
 
-    // Removes the result from the candidates if it belongs to this loop.
-    std::optional<Place> next_to_evict(bool may_move) {
-        const base::MutexLock lock(shared_->mutex);
-        auto& candidates = shared_->maybe_anonymous;
-        const auto found = std::ranges::find_if(
-            candidates, [&](const auto& each) { return may_move || each.second.loop == this; });
-        if (found == candidates.end()) return std::nullopt;
-        const Place place = found->second;
-        if (place.loop == this) candidates.erase(found);
-        return place;
+    // Any loop may call this.
+    void evict(uint64_t id) {
+        if (thread_id_ == std::this_thread::get_id()) return connections_.at(id).close();
+        const base::MutexLock lock(mutex_);
+        if (has_ended_) return;
+        evicted_.push_back(id);
+        uv_async_send(&async_);
     }
 
     void forget(uint64_t id) {
+        if (const auto seated = seated_.extract(id)) shared_->seats.leave(seated.mapped());
         connections_.erase(id);
-        if (const auto counted = counted_.extract(id)) {
-            --limits_.connections;
-            const base::MutexLock lock(shared_->mutex);
-            shared_->maybe_anonymous.erase(counted.mapped());
-        }
         if (!connections_.empty()) return;
         uv_timer_stop(&sweep_);
         if (end_ms_) close_own_handles();
@@ -227,20 +207,25 @@ class UvLoop final : public Loop {
     }
 
     void read_messages() {
-        std::vector<uint64_t> woken;
+        std::vector<uint64_t> woken, evicted;
         std::optional<uint64_t> grace_ms;
         std::vector<Arrival> arrivals;
         {
             const base::MutexLock lock(mutex_);
             woken.swap(woken_);
+            evicted.swap(evicted_);
             grace_ms.swap(grace_ms_);
             arrivals.swap(arrivals_);
+        }
+        for (const uint64_t id : evicted) {
+            const auto found = connections_.find(id);
+            if (found != connections_.end()) found->second.close();
         }
         for (const Arrival& each : arrivals) {
             Connection& connection = make_connection();
             connection.adopt(&loop_, each.socket);
             --shared_->in_transit;
-            start(connection, each.make_protocol, each.number, true);
+            start(connection, each.make_protocol, each.number);
         }
         for (const uint64_t id : woken) {
             const auto found = connections_.find(id);
@@ -278,7 +263,7 @@ class UvLoop final : public Loop {
     std::vector<std::unique_ptr<UvLoop>> others_;  // only in the first thread
     UvLoop* next_ = this;                          // the threads form a ring
     UvLoop* turn_ = this;                          // gets the next connection
-    std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
+    std::shared_ptr<Shared> shared_ = std::make_shared<Shared>(limits_);
     uv_loop_t loop_ = {};
     uv_async_t async_ = {};
     uv_timer_t sweep_ = {};
@@ -286,7 +271,7 @@ class UvLoop final : public Loop {
     std::atomic<std::thread::id> thread_id_;
     std::list<uv_tcp_t> listeners_;
     std::unordered_map<uint64_t, Connection> connections_;
-    std::map<uint64_t, uint64_t> counted_;  // in Limits::connections; from id to number
+    std::map<uint64_t, uint64_t> seated_;  // from id to number
     uint64_t last_id_ = 0;
     std::optional<uint64_t> end_ms_;  // when a shutdown closes the remaining connections
     std::array<char, 64u << 10> buffer_;
@@ -294,6 +279,7 @@ class UvLoop final : public Loop {
 
     base::Mutex mutex_;
     std::vector<uint64_t> woken_ GRAPE_GUARDED_BY(mutex_);
+    std::vector<uint64_t> evicted_ GRAPE_GUARDED_BY(mutex_);
     std::optional<uint64_t> grace_ms_ GRAPE_GUARDED_BY(mutex_);
     std::vector<Arrival> arrivals_ GRAPE_GUARDED_BY(mutex_);
     bool is_ending_ GRAPE_GUARDED_BY(mutex_) = false;

@@ -29,6 +29,8 @@ class Protocol {
         bool wants_input = true;    // if false, the connection stops reading
         bool is_finished = false;   // the connection closes when produce() has nothing more
         bool is_anonymous = false;  // no client has authenticated, so a new connection may evict it
+        const void* client = nullptr;  // whose connection it is otherwise; only compared
+        bool is_idle = false;          // closing it would end no request of a client
     };
 
     virtual ~Protocol() = default;

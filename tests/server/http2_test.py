@@ -16,8 +16,10 @@ def frame(kind, flags, stream, content=b""):
 
 
 def literal(name, value):
-    """Encodes a header of less than 127 bytes without compression."""
-    return bytes([0, len(name)]) + name.encode() + bytes([len(value)]) + value.encode()
+    """Encodes a header of less than 16 KiB without compression."""
+    more = len(value) - 127
+    size = [len(value)] if more < 0 else [127, 128 | more & 127, more >> 7]
+    return bytes([0, len(name)]) + name.encode() + bytes(size) + value.encode()
 
 
 def head(stream, method, path, flags=END_HEADERS, **headers):

@@ -7,6 +7,7 @@ server_tests = {
   'client': files('client_test.py'),
   'shard_keys': files('shard_keys_test.py'),
   'dashboard': files('dashboard_test.py'),
+  'fairness': files('fairness_test.py'),
   'http1': files('http1_test.py'),
   'http2': files('http2_test.py'),
   'neighbours': files('neighbours_test.py'),
@@ -20,6 +21,9 @@ server_tests = {
   'transfer': files('transfer_test.py'),
   'url_rights': files('url_rights_test.py'),
 }
+if libraft.found()
+  server_tests += {'conditions': files('conditions_test.py')}
+endif
 through_url = files('../conformance/through_url.py')
 with_server = {
   'env': {'GRAPE_SERVER': grape_server.full_path(), 'GRAPE_PROGRAM': grape_program.full_path()},

@@ -111,7 +111,10 @@ Result<request::Request> read_condition(const JsonValue& claim) {
     }
     out.end_array().end_object().end_object().end_object();
     Result<request::Request> count = request::decode::decode_request_json(text, {});
-    if (count.ok() && matches.is(JsonKind::array)) return count;
+    if (count.ok() && matches.is(JsonKind::array)) {
+        count->is_internal = true;
+        return count;
+    }
     return Status::make_readonly(
         "value_exists: needs a `collection`, and `matches` with a `key` and a `value` each");
 }

@@ -26,6 +26,10 @@ constexpr size_t kSmallResponseBytes = 64u << 10;
 // thread.
 constexpr uint64_t kLargeRequestBytes = 64u << 20;
 constexpr uint64_t kAccessCheckUs = 1'000'000;
+// A stream runs for this time before it lets others run. In the middle of a large message, its turn
+// is longer, because the messages of all streams together could exceed the memory for bodies.
+constexpr uint64_t kTurnUs = 100'000, kLongTurnUs = 10'000'000;
+constexpr size_t kLargeMessageBytes = 2u << 20;
 
 bool is_printable(std::string_view text) {
     return std::all_of(text.begin(), text.end(), [](char each) { return each > 32 && each < 127; });
@@ -123,9 +127,15 @@ bool Call::authenticate(const http::Head& head) {
     rights_ = std::move(rights).value();
     share_ = services_.shares.of(rights_, key_);
     exchange_->admit(share_);
-    if (exchange_->is_within_share()) return true;
+    Status admitted;
+    if (!exchange_->is_within_share()) {
+        admitted = too_many("open requests", share_->exchanges_max);
+    } else if (rights_.condition) {
+        admitted = services_.revocations.watch(exchange_, *rights_.condition);
+    }
+    if (admitted.ok()) return true;
     cluster_headers_ = {};  // finish() would send the session back
-    fail(rest::operation_error(too_many("open requests", share_->exchanges_max)));
+    fail(rest::operation_error(admitted));
     return false;
 }
 
@@ -187,24 +197,55 @@ Workers::Kind Call::kind_of_work() const {
                : Workers::Kind::read;
 }
 
-void Call::run_with_stream(const access::Permission& permission) {
+void Call::run_with_stream(const access::Permission& permission, Workers::Kind kind) {
     const Status allowed = access::check_route_somewhere(rights_, permission);
     if (!allowed.ok()) return fail(rest::operation_error(allowed));
     permission_ = permission;
     exchange_->stream_body();
-    submit(may_write() ? Workers::Kind::stream : Workers::Kind::search_stream);
+    submit(kind);
 }
 
-Status Call::wait_for_input() {
+Status Call::wait_for_client(bool (http::Exchange::*wait)(uint64_t), uint64_t turn_us) {
+    const base::Clock& clock = base::Clock::system();
+    std::optional<FairPool::Pause> pause;
     for (bool is_ready = false; !is_ready;) {
-        is_ready = exchange_->wait_for_input(kAccessCheckUs);
+        if (!pause && clock.monotonic_us() >= turn_began_us_ + turn_us)
+            pause.emplace(*pool_, share_.get());
+        is_ready = (*exchange_.*wait)(pause ? kAccessCheckUs : kTurnUs);
         if (!exchange_->cancelled()) GRAPE_TRY(check_access_if_due());
         // Writes may finish, but a stream of reads has no end that is worth waiting for.
-        if (services_.is_stopping && !may_write())
+        if (services_.is_stopping && !may_write() && wait == &http::Exchange::wait_for_input)
             return Status::make_busy("the server is stopping");
     }
+    if (!pause) return {};
+    pause.reset();
+    turn_began_us_ = clock.monotonic_us();
+    return {};
+}
+
+Status Call::wait_for_input(size_t kept_bytes) {
+    memory_.release();  // of the previous message
+    GRAPE_TRY(wait_for_client(&http::Exchange::wait_for_input,
+                              kept_bytes > kLargeMessageBytes ? kLongTurnUs : kTurnUs));
     cluster_headers_.begin_request();
     return {};
+}
+
+Status Call::write_part(std::string_view bytes) {
+    GRAPE_TRY(wait_for_client(&http::Exchange::wait_for_room, kTurnUs));
+    return exchange_->write(bytes) ? Status() : Status::make_cancelled("the client has left");
+}
+
+rest::HttpReply Call::access_error(const Status& status) {
+    return rest::error_reply(status.code() == Code::busy ? 503 : 401, status.message());
+}
+
+void Call::break_off(const rest::HttpReply& error) {
+    if (exchange_->cancelled()) return;
+    error_status_ = error.status;
+    error_ = error.error;
+    record(error_status_);
+    exchange_->abort();
 }
 
 std::optional<size_t> Call::read_more(std::string& input) {
@@ -216,8 +257,8 @@ std::optional<size_t> Call::read_more(std::string& input) {
         fail(body_error(kept));
         return std::nullopt;
     }
-    if (const Status allowed = wait_for_input(); !allowed.ok()) {
-        fail(rest::error_reply(allowed.code() == Code::busy ? 503 : 401, allowed.message()));
+    if (const Status allowed = wait_for_input(input.size()); !allowed.ok()) {
+        fail(access_error(allowed));
         return std::nullopt;
     }
     const std::optional<std::string> part = exchange_->read();
@@ -227,16 +268,17 @@ std::optional<size_t> Call::read_more(std::string& input) {
 }
 
 void Call::submit(Workers::Kind kind) {
-    if (kind == Workers::Kind::stream || kind == Workers::Kind::reflection ||
-        kind == Workers::Kind::search_stream) {
+    if (Workers::is_stream(kind)) {
         const Status taken = take_slot(share_->streams, "streams", stream_slot_);
         if (!taken.ok()) return fail(rest::operation_error(taken));
     }
-    const auto task = [self = shared_from_this()] { self->work(); };
-    const bool takes_turns =
+    // Reads have no reserve of threads, so a client without full access leaves some to the others.
+    const bool is_limited =
         kind == Workers::Kind::read && rights_.everywhere != access::Level::manage;
-    const Status submitted = takes_turns ? services_.workers.submit_read_of(share_.get(), task)
-                                         : services_.workers.submit(kind, task);
+    pool_ = &services_.workers.of(kind);
+    const Status submitted = pool_->submit(
+        share_.get(), [self = shared_from_this()] { self->work(); },
+        is_limited ? std::max(1u, services_.workers.reads_max() * 3 / 4) : UINT32_MAX);
     if (!submitted.ok()) {
         fail(rest::operation_error(Status::make_busy("too many requests are waiting; try again")));
     }
@@ -263,6 +305,8 @@ void Call::work() {
     if (exchange_->cancelled()) return;
     try {
         const Status status = check_access();
+        turn_began_us_ = access_checked_us_;
+        if (status.code() == Code::busy) return fail(access_error(status));
         status.ok() ? run() : fail({401, status.message(), status.message()});
     } catch (const std::exception& error) {
         // A write may have been committed, so no status would be right.
@@ -274,15 +318,14 @@ void Call::work() {
 
 Status Call::check_condition() {
     if (!rights_.condition) return {};
-    rights_.condition->is_internal = true;
+    rights_.condition->server_timeout_s = services_.settings.search_timeout_s;
     // The client must not choose the consistency: an old replica would accept a revoked token.
     ClusterHeaders linearizable;
-    const Result<reply::Reply> reply = execute_as_is(*rights_.condition, linearizable);
-    if (reply.ok() && std::get<reply::CountReply>(reply->body).count != 0) return {};
-    return Status::make_invalid("Invalid JWT, stateful validation failed");
+    return judge_condition(execute_as_is(*rights_.condition, linearizable), *share_);
 }
 
 rest::HttpReply Call::body_error(const Status& status) const {
+    if (status.code() == Code::key) return {401, status.message(), status.message()};
     if (status.code() == Code::unsupported) return rest::error_reply(415, status.message());
     if (status.code() != Code::limit) return rest::operation_error(status);
     return rest::error_reply(400, base::cat("Payload is larger than allowed (limit: ",

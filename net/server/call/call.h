@@ -56,7 +56,7 @@ class Call : public std::enable_shared_from_this<Call> {
     // Calls run() when the body has arrived, or fail() if no body could be allowed.
     void run_after_body(const access::Permission& permission);
     // Calls run() with a body that it reads as a stream, or fail() if no body could be allowed.
-    void run_with_stream(const access::Permission& permission);
+    void run_with_stream(const access::Permission& permission, Workers::Kind kind);
     // Calls run() without waiting for the body, or fail() if the workers are overloaded.
     void submit(Workers::Kind kind);
 
@@ -68,8 +68,15 @@ class Call : public std::enable_shared_from_this<Call> {
     base::Status check_access_if_due();
     // For run(), with a stream. Waits until the exchange can be read. Fails if the key is no longer
     // valid, so that an idle stream cannot keep its thread, and for reads if the server is
-    // stopping.
-    base::Status wait_for_input();
+    // stopping. The stream still keeps `kept_bytes` of its input.
+    base::Status wait_for_input(size_t kept_bytes = 0);
+    // For run(), with a stream. Sends a part of the response. Fails if the key is no longer valid,
+    // and with Code::cancelled if the client has left.
+    base::Status write_part(std::string_view bytes);
+    // Returns the response for an error of the three functions above.
+    static rest::HttpReply access_error(const base::Status& status);
+    // Records the call, and ends a response that has begun so that the client sees an error.
+    void break_off(const rest::HttpReply& error);
     // For run(), with a stream. Appends the next part of the body to `input`, which may contain an
     // incomplete message. Returns the size of the part, which is 0 at the end. Returns nothing if
     // the client has left or fail() was called, for example because the key is no longer valid.
@@ -121,7 +128,10 @@ class Call : public std::enable_shared_from_this<Call> {
     // Returns false if a worker must run the call.
     bool try_on_loop();
     void work();
+    // Waits until `wait` returns true. Once the stream has run for `turn_us`, others run meanwhile.
+    base::Status wait_for_client(bool (http::Exchange::*wait)(uint64_t), uint64_t turn_us);
     // Checks that the key or token still has `rights_`, and that its condition holds. May block.
+    // Returns Code::busy if the condition cannot be checked.
     base::Status check_access();
     base::Status check_condition();
     bool check_tree_bytes(uint64_t bytes);
@@ -136,6 +146,8 @@ class Call : public std::enable_shared_from_this<Call> {
     ClusterHeaders cluster_headers_;
     std::string key_;
     uint64_t access_checked_us_ = 0;
+    FairPool* pool_ = nullptr;  // after submit()
+    uint64_t turn_began_us_ = 0;
     access::Rights rights_;
     std::shared_ptr<Share> share_;              // null unless the client has authenticated
     base::MemoryHold stream_slot_, feed_slot_;  // of `share_`

@@ -49,9 +49,9 @@ class Call::ChangeStream {
 
     // Returns the error that ends the stream, if there is one.
     std::optional<rest::HttpReply> send_next() {
-        if (!call_->exchange_->is_drained()) return std::nullopt;
         if (const base::Status allowed = call_->check_access_if_due(); !allowed.ok())
-            return rest::error_reply(401, allowed.message());
+            return access_error(allowed);
+        if (!call_->exchange_->is_drained()) return std::nullopt;
         request_.limit = call_->exchange_->has_room() ? kIdsPerMessageMax : kIdsWithoutRoomMax;
         // All streams wait while a shard of a cluster is unavailable, so that must end this one
         // soon.

@@ -13,6 +13,7 @@
 #include "net/server/call/feeds.h"
 #include "net/server/call/leases.h"
 #include "net/server/call/quotas.h"
+#include "net/server/call/revocations.h"
 #include "net/server/call/shares.h"
 #include "net/server/call/short_reads.h"
 #include "net/server/call/workers.h"
@@ -57,6 +58,11 @@ struct Services {
     ShortReads short_reads;
     Feeds feeds;
     Leases leases{feeds, capi::remote::kLeaseMs};
+    Revocations revocations{[this](const request::Request& condition) {
+        ClusterHeaders linearizable;
+        return cluster != nullptr ? cluster->execute(condition, linearizable)
+                                  : database->execute(condition);
+    }};
     Workers workers{static_cast<uint32_t>(settings.workers_max)};
 };
 

@@ -4,7 +4,8 @@ namespace grape::net::server::call {
 
 namespace {
 
-// A quarter of the limits in workers.cc and feeds.cc.
+// A quarter of the waiting requests and running streams in workers.cc, and of the limit in
+// feeds.cc.
 constexpr uint64_t kClientRequestsMax = 1024, kClientStreamsMax = 4, kClientFeedsMax = 256;
 
 std::string client_of(const access::Rights& rights, std::string_view key) {
@@ -31,7 +32,8 @@ std::shared_ptr<Share> make_share(uint64_t buffered_bytes_max) {
 }  // namespace
 
 std::shared_ptr<Share> Shares::of(const access::Rights& rights, std::string_view key) {
-    if (rights.everywhere == access::Level::manage) return unlimited_;
+    const bool is_unlimited = rights.everywhere == access::Level::manage;
+    if (is_unlimited && rights.kind != "jwt") return unlimited_;
     const std::string client = client_of(rights, key);
     const base::MutexLock lock(mutex_);
     if (by_client_.size() >= clean_at_size_) {
@@ -39,7 +41,8 @@ std::shared_ptr<Share> Shares::of(const access::Rights& rights, std::string_view
         clean_at_size_ = 2 * by_client_.size() + 64;
     }
     std::shared_ptr<Share>& share = by_client_[client];
-    if (share == nullptr) share = make_share(buffered_bytes_max_);
+    if (share == nullptr)
+        share = is_unlimited ? std::make_shared<Share>() : make_share(buffered_bytes_max_);
     return share;
 }
 

@@ -1,6 +1,7 @@
 // Shares: the part of the server's limits that each client may use, so that one client cannot stop
 // all others. A client is the read-only key, a token with a condition, or all other tokens with the
-// same subject and access. Clients with full access are not limited. Thread-safe.
+// same subject and access. Clients with full access are not limited, but take turns like the others
+// for connections and threads. Thread-safe.
 #pragma once
 
 #include <map>
@@ -30,7 +31,7 @@ class Shares {
 
   private:
     const uint64_t buffered_bytes_max_;
-    const std::shared_ptr<Share> unlimited_ = std::make_shared<Share>();
+    const std::shared_ptr<Share> unlimited_ = std::make_shared<Share>();  // of the API keys
     base::Mutex mutex_;
     std::map<std::string, std::shared_ptr<Share>> by_client_ GRAPE_GUARDED_BY(mutex_);
     size_t clean_at_size_ GRAPE_GUARDED_BY(mutex_) = 0;

@@ -123,19 +123,18 @@ class OtherCall final : public GrpcCall {
             input += *part;
             std::string_view rest = input;
             while (const std::optional<Frame> frame = take_frame(rest)) {
-                // A client can send many requests at once, and read the responses slowly.
-                if (!may_continue(check_access_if_due())) return;
-                if (!exchange_->write(reflect(frame->message))) return;
+                if (!may_continue(write_part(reflect(frame->message)))) return;
             }
             if (rest.size() > kReflectionBytesMax) return exchange_->abort();
             input.erase(0, input.size() - rest.size());
         }
     }
 
-    // Ends the stream if the check of its key has failed.
+    // Ends the stream if the check of its key has failed, or the client has left.
     bool may_continue(const base::Status& access) {
         if (access.ok()) return true;
-        const rest::HttpReply error = rest::error_reply(401, access.message());
+        if (exchange_->cancelled()) return false;
+        const rest::HttpReply error = access_error(access);
         error_status_ = error.status;
         error_ = error.error;
         record(status_of(error.status));

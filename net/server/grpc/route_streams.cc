@@ -19,8 +19,8 @@ class RouteStream : public RouteCall {
   public:
     using RouteCall::RouteCall;
 
-    void start_stream(const http::Head& head) {
-        if (authenticate(head)) run_with_stream(permission_);
+    void start_stream(const http::Head& head, call::Workers::Kind kind) {
+        if (authenticate(head)) run_with_stream(permission_, kind);
     }
 
   protected:
@@ -49,7 +49,7 @@ class RouteStream : public RouteCall {
     bool run_message(const Frame& frame) {
         // A client can send many requests at once, and read the responses slowly.
         if (const base::Status allowed = check_access_if_due(); !allowed.ok()) {
-            fail(rest::error_reply(401, allowed.message()));
+            fail(access_error(allowed));
             return false;
         }
         std::optional<JsonValue> body = read_body(frame);
@@ -78,7 +78,9 @@ class QueryStream final : public RouteStream {
 
     void succeed(std::string frame) override {
         begin();
-        has_ended_ = !exchange_->write(packed(std::move(frame)));
+        const base::Status written = write_part(packed(std::move(frame)));
+        has_ended_ = !written.ok();
+        if (has_ended_ && !exchange_->cancelled()) fail(access_error(written));
     }
 
     void end() override {
@@ -137,13 +139,13 @@ bool start_route_stream(call::Services& services, const http::Head& head,
     if (head.path == kUpsertStreamPath) {
         const Method& upsert = *find_method("/qdrant.Points/Upsert");
         std::make_shared<UpsertStream>(services, head, exchange, upsert, kUpsertStreamPath)
-            ->start_stream(head);
+            ->start_stream(head, call::Workers::Kind::point_stream);
         return true;
     }
     if (head.path == kQueryStreamPath) {
         const Method& query = *find_method("/qdrant.Points/Query");
         std::make_shared<QueryStream>(services, head, exchange, query, kQueryStreamPath)
-            ->start_stream(head);
+            ->start_stream(head, call::Workers::Kind::search_stream);
         return true;
     }
     return false;

@@ -51,6 +51,8 @@ void Exchange::collect_body(uint64_t bytes_max, std::function<void(Status)> done
     input_mode_ = Input::collected;
     input_bytes_max_ = bytes_max;
     collected_ = std::move(done);
+    const MutexLock lock(mutex_);
+    is_collecting_ = true;
 }
 
 void Exchange::stream_body() {
@@ -120,10 +122,16 @@ void Exchange::begin_response(ResponseHead head) {
     wake_();
 }
 
+bool Exchange::wait_for_room(uint64_t timeout_us) {
+    const MutexLock lock(mutex_);
+    if (!is_writable()) changed_.wait_for(mutex_, std::chrono::microseconds(timeout_us));
+    return is_writable();
+}
+
 bool Exchange::write(std::string_view bytes) {
     {
         const MutexLock lock(mutex_);
-        while (output_.size() >= kStreamBytesMax && !cancelled_) changed_.wait(mutex_);
+        while (!is_writable()) changed_.wait(mutex_);
         if (cancelled_) return false;
         output_ += bytes;
         count_output(bytes.size());
@@ -150,8 +158,34 @@ void Exchange::abort() {
     {
         const MutexLock lock(mutex_);
         is_aborted_ = true;
+        has_output_ended_ = false;  // the part that was sent must not look complete
+        release_output();
     }
     wake_();
+}
+
+void Exchange::abort_if_stalled() {
+    {
+        const MutexLock lock(mutex_);
+        if (!has_output_ended_ || counted_bytes_ == 0 || !std::exchange(was_stalled_, true)) return;
+    }
+    abort();
+}
+
+void Exchange::refuse_body(Status error) {
+    {
+        const MutexLock lock(mutex_);
+        if (!std::exchange(is_collecting_, false)) return;
+        release_input();
+        std::string().swap(input_);
+        refusal_ = std::move(error);
+        is_refused_ = true;
+    }
+    wake_();
+}
+
+void Exchange::report_refusal() {
+    if (is_refused_ && input_mode_ == Input::collected) end_collecting({});
 }
 
 void Exchange::add_input(std::string_view bytes) {
@@ -163,6 +197,7 @@ void Exchange::add_input(std::string_view bytes) {
             if (!has_output_ended_) input_ += bytes;
             return changed_.notify_all();
         }
+        if (is_refused_) return;
         failure = input_.size() + bytes.size() > input_bytes_max_
                       ? Status::make_limit("body: is too large")
                       : count_input(bytes.size());
@@ -184,6 +219,11 @@ void Exchange::end_input() {
 
 void Exchange::end_collecting(Status status) {
     input_mode_ = Input::discarded;
+    {
+        const MutexLock lock(mutex_);
+        is_collecting_ = false;
+        if (is_refused_) status = refusal_;
+    }
     std::exchange(collected_, nullptr)(std::move(status));
 }
 
@@ -220,9 +260,6 @@ Exchange::Output Exchange::take_output(size_t bytes_max) {
         if (!unsent().empty()) return out;
     }
     release_output();
-    sent_bytes_ = 0;
-    constant_output_ = {};
-    std::string().swap(output_);
     changed_.notify_all();
     out.is_last = has_output_ended_;
     out.trailers.swap(trailers_);
@@ -231,6 +268,10 @@ Exchange::Output Exchange::take_output(size_t bytes_max) {
 
 bool Exchange::is_readable() const {
     return !input_.empty() || has_input_ended_ || cancelled_;
+}
+
+bool Exchange::is_writable() const {
+    return output_.size() < kStreamBytesMax || cancelled_;
 }
 
 std::string_view Exchange::unsent() const {
@@ -255,6 +296,9 @@ void Exchange::count_output(size_t bytes) {
 }
 
 void Exchange::release_output() {
+    sent_bytes_ = 0;
+    constant_output_ = {};
+    std::string().swap(output_);
     size_t bytes = std::exchange(counted_bytes_, 0);
     if (share_ != nullptr) bytes = bytes_within(*share_, share_->unsent_bytes -= bytes, bytes);
     buffers_.unsent_bytes -= bytes;

@@ -23,7 +23,9 @@ struct Buffers {
     base::MemoryBudget received;  // collected bodies that no handler has taken yet
     std::atomic<uint64_t> unsent_bytes = 0;
     std::atomic<uint64_t> exchanges = 0;
-    uint64_t exchanges_max = UINT64_MAX;  // only for a client
+    // Only for a client.
+    uint64_t exchanges_max = UINT64_MAX;
+    std::atomic<bool> is_revoked = false;  // at the latest check of its token
 
     bool has_room() const { return unsent_bytes < received.bytes_max(); }
 };
@@ -36,6 +38,8 @@ class Exchange {
     // The Handler calls this first if the client has authenticated. The exchange then also counts
     // against the client's `share`.
     void admit(std::shared_ptr<Buffers> share);
+    // Null without admit().
+    const std::shared_ptr<Buffers>& share() const { return share_; }
     // Whether the exchange was admitted, and its client does not have too many open ones.
     bool is_within_share() const;
     // The Handler calls at most one of these two before it returns. Otherwise the body is
@@ -49,7 +53,7 @@ class Exchange {
     void stream_body();
 
     // For the handler, on any thread. Never call those that wait on a loop: wait_for_input(),
-    // read() and write().
+    // wait_for_room(), read() and write().
     std::string take_body();
     // Returns a copy of the collected body and keeps it, or nothing if it is larger than
     // `bytes_max`.
@@ -66,6 +70,8 @@ class Exchange {
     void respond(Response response);
     // Starts a response whose body follows by write(), and which ends by finish() or abort().
     void begin_response(ResponseHead head);
+    // Waits for at most `timeout_us`. Returns true if write() will not block.
+    bool wait_for_room(uint64_t timeout_us);
     // Returns false if the client has left.
     bool write(std::string_view bytes);
     // Whether the connection has taken all output. The next write() then does not block.
@@ -73,11 +79,16 @@ class Exchange {
     void finish(Headers trailers = {});
     // Ends the exchange in a way that the client sees as an error.
     void abort();
+    // Calls abort() if a complete response that counts as unsent was also there at the last call.
+    void abort_if_stalled();
+    // If the body is still being collected, frees it, and has `done` called with this error.
+    void refuse_body(base::Status error);
     // Set when the client has left.
     const std::atomic<bool>& cancelled() const { return cancelled_; }
 
     // For the connection, on the loop.
-    bool is_admitted() const { return share_ != nullptr; }
+    // Must be called after each wake-up, for refuse_body().
+    void report_refusal();
     void add_input(std::string_view bytes);
     void end_input();
     void cancel();
@@ -102,6 +113,7 @@ class Exchange {
 
     void end_collecting(base::Status status);
     bool is_readable() const GRAPE_REQUIRES(mutex_);
+    bool is_writable() const GRAPE_REQUIRES(mutex_);
     std::string_view unsent() const GRAPE_REQUIRES(mutex_);
     base::Status count_input(size_t bytes) GRAPE_REQUIRES(mutex_);
     void release_input() GRAPE_REQUIRES(mutex_);
@@ -111,7 +123,7 @@ class Exchange {
     Buffers& buffers_;
     std::shared_ptr<Buffers> share_;  // null without admit(); does not change afterwards
     const std::function<void()> wake_;
-    std::atomic<bool> cancelled_ = false;
+    std::atomic<bool> cancelled_ = false, is_refused_ = false;
     // Used on the loop only.
     Input input_mode_ = Input::discarded;
     uint64_t input_bytes_max_ = 0;
@@ -123,6 +135,8 @@ class Exchange {
     base::MemoryHold input_memory_ GRAPE_GUARDED_BY(mutex_);
     base::MemoryHold input_share_ GRAPE_GUARDED_BY(mutex_);
     bool has_input_ended_ GRAPE_GUARDED_BY(mutex_) = false;
+    bool is_collecting_ GRAPE_GUARDED_BY(mutex_) = false;
+    base::Status refusal_ GRAPE_GUARDED_BY(mutex_);
     std::optional<ResponseHead> head_ GRAPE_GUARDED_BY(mutex_);
     std::string output_ GRAPE_GUARDED_BY(mutex_);
     std::string_view constant_output_ GRAPE_GUARDED_BY(mutex_);  // instead of `output_`
@@ -130,6 +144,7 @@ class Exchange {
     size_t counted_bytes_ GRAPE_GUARDED_BY(mutex_) = 0;          // in Buffers::unsent_bytes
     Headers trailers_ GRAPE_GUARDED_BY(mutex_);
     bool has_output_ended_ GRAPE_GUARDED_BY(mutex_) = false;
+    bool was_stalled_ GRAPE_GUARDED_BY(mutex_) = false;
     bool is_aborted_ GRAPE_GUARDED_BY(mutex_) = false;
 };
 
@@ -140,6 +155,7 @@ using Handler = std::function<void(const Head& head, const std::shared_ptr<Excha
 struct Site {
     Handler handler;
     Buffers buffers;
+    uint64_t ownership_us = UINT64_MAX;  // see Owner
 };
 
 }  // namespace grape::net::server::http

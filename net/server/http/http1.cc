@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "net/server/http/date.h"
+#include "net/server/http/owner.h"
 #include "net/server/http/protocols.h"
 #include "net/server/http/request_parser.h"
 
@@ -42,11 +43,7 @@ class Http1 final : public transport::Protocol {
         is_finished_ |= parser_ == nullptr;
     }
 
-    State state() const override {
-        State state = progress_state();
-        state.is_anonymous = is_anonymous_;
-        return state;
-    }
+    State state() const override { return owner_.add_to(progress_state()); }
 
   private:
     State progress_state() const {
@@ -85,7 +82,7 @@ class Http1 final : public transport::Protocol {
         knows_chunks_ = !head.is_http_1_0;
         exchange_ = std::make_shared<Exchange>(site_.buffers, peer_.wake);
         site_.handler(head, exchange_);
-        is_anonymous_ &= !exchange_->is_admitted();
+        owner_.begin(*exchange_);
         if (!head.is_http_1_0 && is_token(head.header("expect"), "100-continue") &&
             !exchange_->progress().has_output) {
             own_output_ = "HTTP/1.1 100 Continue\r\n\r\n";
@@ -93,7 +90,10 @@ class Http1 final : public transport::Protocol {
     }
 
     void end_exchange() {
-        if (exchange_ != nullptr) exchange_->cancel();
+        if (exchange_ != nullptr) {
+            exchange_->cancel();
+            owner_.end(*exchange_);
+        }
         exchange_ = nullptr;
         parser_ = nullptr;
         has_sent_head_ = false;
@@ -133,6 +133,7 @@ class Http1 final : public transport::Protocol {
 
     // Appends the next part of the response. Returns whether the exchange has ended.
     bool write_response(std::string& out) {
+        exchange_->report_refusal();
         if (exchange_->progress().is_aborted) return is_last_ = true;
         if (const std::optional<ResponseHead> head = exchange_->take_head()) {
             is_last_ |= !parser_->is_complete();
@@ -156,7 +157,7 @@ class Http1 final : public transport::Protocol {
     std::string own_output_;  // responses that do not come from the handler
     bool is_last_ = false;    // the connection ends after the current request
     bool is_finished_ = false;
-    bool is_anonymous_ = true;
+    Owner owner_{site_};
 
     // The current request.
     std::unique_ptr<RequestParser> parser_;  // from its first byte on

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "net/server/http/date.h"
+#include "net/server/http/owner.h"
 #include "net/server/http/protocols.h"
 
 namespace grape::net::server::http {
@@ -105,11 +106,11 @@ class Http2 final : public transport::Protocol {
     }
 
     State state() const override {
-        if (has_failed_) return {.is_finished = true, .is_anonymous = is_anonymous_};
-        return {
-            wait(), nghttp2_session_get_outbound_queue_size(session_) < kQueuedFramesMax,
-            nghttp2_session_want_read(session_) == 0 && nghttp2_session_want_write(session_) == 0,
-            is_anonymous_};
+        if (has_failed_) return owner_.add_to({.is_finished = true});
+        return owner_.add_to({wait(),
+                              nghttp2_session_get_outbound_queue_size(session_) < kQueuedFramesMax,
+                              nghttp2_session_want_read(session_) == 0 &&
+                                  nghttp2_session_want_write(session_) == 0});
     }
 
   private:
@@ -232,7 +233,7 @@ class Http2 final : public transport::Protocol {
         stream.omits_body = head.method == "HEAD";
         stream.exchange = std::make_shared<Exchange>(site_.buffers, peer_.wake);
         site_.handler(head, stream.exchange);
-        is_anonymous_ &= !stream.exchange->is_admitted();
+        owner_.begin(*stream.exchange);
         stream.is_within_share = stream.exchange->is_within_share();
     }
 
@@ -240,6 +241,7 @@ class Http2 final : public transport::Protocol {
         const Stream* stream = find(id);
         if (stream != nullptr && stream->exchange != nullptr) {
             stream->exchange->cancel();
+            owner_.end(*stream->exchange);
             if (!stream->has_output_ended) abandoned_.push_back(stream->exchange);
         }
         streams_.erase(id);
@@ -248,6 +250,7 @@ class Http2 final : public transport::Protocol {
 
     // Tells nghttp2 what the handler has done since the last call.
     void follow_handler(int32_t id, Stream& stream) {
+        stream.exchange->report_refusal();
         const Exchange::Progress progress = stream.exchange->progress();
         if (progress.wants_input && stream.unconfirmed_bytes != 0) {
             check(nghttp2_session_consume_stream(session_, id,
@@ -319,7 +322,7 @@ class Http2 final : public transport::Protocol {
     std::vector<std::weak_ptr<Exchange>> abandoned_;
     size_t continuations_ = 0;
     bool has_failed_ = false;  // the session must not be used any more
-    bool is_anonymous_ = true;
+    Owner owner_{site_};
 };
 
 }  // namespace
