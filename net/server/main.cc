@@ -37,7 +37,9 @@ Serves the database in DIRECTORY with Qdrant's REST and gRPC APIs, and creates i
   --uri URL          as in Qdrant: this node; founds a cluster, unless --bootstrap has a URL to join
   --snapshot FILE:COLLECTION
                      restore a snapshot before the first request; may be repeated
-  --force-snapshot   let --snapshot replace a collection
+  --storage-snapshot FILE
+                     restore all collections of a snapshot before the first request
+  --force-snapshot   let these two options replace collections
   --config FILE      read settings from this YAML file
   --set KEY=VALUE    change a setting, such as service.enable_tls=true; may be repeated
   --print-config     print and explain all settings, then exit
@@ -73,6 +75,7 @@ void apply_option(int letter, const char* value, CommandLine& out) {
         out.snapshots.append(out.snapshots.empty() ? "storage.restore=" : ",").append(value);
         out.settings.push_back(out.snapshots);
     }
+    if (letter == 'A') set("storage.restore_all=");
     if (letter == 'F') set("storage.restore_replaces=true");
     if (letter == 'N') set("cluster.p2p.port=");
     if (letter == 'D') set("storage.storage_path=");
@@ -97,6 +100,7 @@ CommandLine read_command_line(int count, char** words) {
         {"peer-port", required_argument, nullptr, 'N'},
         {"uri", required_argument, nullptr, 'U'},
         {"snapshot", required_argument, nullptr, 'R'},
+        {"storage-snapshot", required_argument, nullptr, 'A'},
         {"force-snapshot", no_argument, nullptr, 'F'},
         {"disable-telemetry", no_argument, nullptr, 'T'},  // for Qdrant's scripts; Grape sends none
         {"config", required_argument, nullptr, 'C'},

@@ -45,7 +45,8 @@ call_lib = static_library('grape_call', dashboard_sources,
   'call/snapshot_routes.cc', 'call/workers.cc', 'dashboard/files.cc', 'report/audit_log.cc',
   'report/collection_costs.cc', 'report/log.cc', 'report/statistics.cc', 'settings/placeholder.cc',
   'settings/qdrant_forms.cc', 'settings/settings.cc', 'snapshots/archive.cc', 'snapshots/bucket.cc', 'snapshots/bucket_shelf.cc',
-  'snapshots/directory_shelf.cc', 'snapshots/download.cc', 'snapshots/form.cc', 'snapshots/store.cc',
+  'snapshots/directory_shelf.cc', 'snapshots/download.cc', 'snapshots/form.cc', 'snapshots/scratch.cc',
+  'snapshots/store.cc',
   dependencies: call_needs, kwargs: unit)
 
 # The C ABI brings the calls that other processes send to a shared database.

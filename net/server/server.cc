@@ -13,6 +13,7 @@
 #include "net/server/grpc/calls.h"
 #include "net/server/http/protocols.h"
 #include "net/server/rest_call.h"
+#include "net/server/snapshots/scratch.h"
 #include "net/server/url_call.h"
 
 namespace grape::net::server {
@@ -40,7 +41,7 @@ uint64_t possible_connections() {
 
 Status open_services(call::Services& services) {
     const settings::Settings& settings = services.settings;
-    services.snapshots.delete_leftovers();  // now that no other server has the database open
+    snapshots::Scratch::delete_leftovers(settings.snapshots_path);
     GRAPE_TRY(services.quotas.load());
     services.site.buffers.received.set_bytes_max(settings.buffered_max_mb << 20);
     services.site.ownership_us = settings.idle_timeout_s * 1'000'000;

@@ -17,6 +17,7 @@ server_tests = {
   'queries': files('queries_test.py'),
   'reads': files('reads_test.py'),
   'secrets': files('secrets_test.py'),
+  'starts': files('starts_test.py'),
   'storage': files('storage_test.py'),
   'transfer': files('transfer_test.py'),
   'url_rights': files('url_rights_test.py'),

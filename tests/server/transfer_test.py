@@ -5,6 +5,7 @@ The variable GRAPE_PROGRAM names the program `grape`.
 
 import contextlib
 import functools
+import glob
 import http.server
 import io
 import json
@@ -183,7 +184,7 @@ def a_crash_during_a_recovery_leaves_the_old_or_the_new_collection(folder):
         server.process.kill()
         server.process.wait()
     with Server(folder) as server:
-        assert not os.path.exists(folder + "/db-snapshots/incomplete-restore")
+        assert not glob.glob(folder + "/db-snapshots/incomplete-*")
         assert server.count("d") in (3, 100_000)
         assert recover(server, "file:///" + name, "d").result and server.count("d") == 100_000
     subprocess.run([built("GRAPE_PROGRAM"), "verify", folder + "/db"], check=True, capture_output=True)

@@ -8,6 +8,7 @@
 #include "core/engine/strict/machine_usage.h"
 #include "core/request/json_object.h"
 #include "core/rest/json_tree.h"
+#include "net/server/snapshots/scratch.h"
 
 namespace grape::net::server::call {
 
@@ -88,10 +89,10 @@ Status Quotas::load() {
 
 Status Quotas::change(std::string_view body) {
     GRAPE_ASSIGN(const Limits limits, read_limits(body));
-    const std::string path = base::cat(folder_, kFile), draft = path + ".new";
+    const std::string path = base::cat(folder_, kFile);
     const base::MutexLock lock(mutex_);
-    GRAPE_TRY(base::make_directory(folder_, nullptr));
-    base::remove_tree(draft);  // a crash may have left it
+    GRAPE_ASSIGN(const auto scratch, snapshots::Scratch::make(folder_));
+    const std::string draft = scratch->path_of("quota.json");
     GRAPE_ASSIGN(base::File file, base::File::open(draft, base::File::Mode::create, nullptr));
     GRAPE_TRY(file.write_at(0, base::as_bytes(body)));
     GRAPE_TRY(file.sync());

@@ -237,6 +237,25 @@ constexpr std::pair<std::string_view, SnapshotHandler> kSnapshotRoutes[] = {
     {"recover_from_snapshot", recover_from_location},
 };
 
+// For `option` of the command line. Fails if the collection exists and may not be replaced.
+Result<snapshots::WithDatabase> target_at_start(Services& services, const std::string& name,
+                                                const char* option) {
+    GRAPE_TRY(request::check_new_collection_name(name, option));
+    GRAPE_ASSIGN(const reply::Reply found,
+                 read_catalogue(services, request::CollectionExists{name}, true));
+    if (std::get<reply::ExistsReply>(found.body).exists && !services.settings.replaces_at_start)
+        return Status::make_exists(option, ": '", name,
+                                   "' exists already; --force-snapshot replaces it");
+    return target_of(services, name, std::nullopt);
+}
+
+// `file` must outlive the result.
+snapshots::Store::Restore restore_of(const base::File& file, const std::string& name) {
+    return {name,
+            [&file](const snapshots::Sink& sink) { return snapshots::read_parts(file, sink); }, "",
+            [] { return Status(); }};
+}
+
 SnapshotHandler handler_of(const rest::Match& match) {
     for (const auto& [name, handler] : kSnapshotRoutes) {
         if (name == match.route->operation) return handler;
@@ -274,27 +293,27 @@ HttpReply recover_from_upload(Services& services, const rest::Match& match,
 }
 
 Status restore_at_start(Services& services) {
+    if (const std::string& path = services.settings.start_full_snapshot; !path.empty()) {
+        GRAPE_ASSIGN(const base::File file,
+                     base::File::open(path, base::File::Mode::read, nullptr));
+        const Status restored = services.snapshots.restore_all(
+            [&](const std::string& name) {
+                return target_at_start(services, name, "--storage-snapshot");
+            },
+            restore_of(file, ""));
+        if (!restored.ok()) return restored.with_context(path);
+    }
     for (std::string_view rest = services.settings.start_snapshots; !rest.empty();) {
         const std::string_view given = base::take_until(',', rest);
         const size_t colon = given.rfind(':');
         if (colon == given.npos)
             return Status::make_invalid("--snapshot: expected FILE:COLLECTION, not '", given, "'");
         const std::string name(given.substr(colon + 1)), path(given.substr(0, colon));
-        GRAPE_TRY(request::check_new_collection_name(name, "--snapshot"));
-        GRAPE_ASSIGN(const reply::Reply found,
-                     read_catalogue(services, request::CollectionExists{name}, true));
-        if (std::get<reply::ExistsReply>(found.body).exists &&
-            !services.settings.replaces_at_start) {
-            return Status::make_exists("--snapshot: '", name,
-                                       "' exists already; --force-snapshot replaces it");
-        }
+        GRAPE_ASSIGN(const snapshots::WithDatabase target,
+                     target_at_start(services, name, "--snapshot"));
         GRAPE_ASSIGN(const base::File file,
                      base::File::open(path, base::File::Mode::read, nullptr));
-        const auto source = [&file](const snapshots::Sink& sink) {
-            return snapshots::read_parts(file, sink);
-        };
-        const Status restored = services.snapshots.restore(
-            target_of(services, name, std::nullopt), {name, source, "", [] { return Status(); }});
+        const Status restored = services.snapshots.restore(target, restore_of(file, name));
         if (!restored.ok()) return restored.with_context(path);
     }
     return {};

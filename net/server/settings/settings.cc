@@ -67,6 +67,8 @@ const Setting kSettings[] = {
      "whether the command grape and other local programs can use the directory meanwhile"},
     {"storage.restore", Text{&Settings::start_snapshots},
      "snapshots to restore at the start, as FILE:COLLECTION, with commas between them"},
+    {"storage.restore_all", Text{&Settings::start_full_snapshot},
+     "a snapshot whose collections are all restored before those"},
     {"storage.restore_replaces", Switch{&Settings::replaces_at_start},
      "whether these may replace collections"},
     {"storage.collection.replication_factor", Whole{&Settings::qdrant_replicas, 0, 9},

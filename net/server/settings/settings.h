@@ -14,7 +14,7 @@ namespace grape::net::server::settings {
 // The table in settings.cc names and explains each member.
 struct Settings {
     std::string storage_path, snapshots_path;
-    std::string start_snapshots;
+    std::string start_snapshots, start_full_snapshot;
     bool replaces_at_start = false;
     uint64_t memory_max_mb = 0;
     uint64_t search_timeout_s = 60;

@@ -1,10 +1,10 @@
 // Snapshots as objects in S3, each with its checksum in a second object.
 #include <algorithm>
-#include <atomic>
 #include <cctype>
 #include <utility>
 
 #include "net/server/snapshots/bucket.h"
+#include "net/server/snapshots/scratch.h"
 #include "net/server/snapshots/shelf.h"
 
 namespace grape::net::server::snapshots {
@@ -20,7 +20,7 @@ bool is_plain_name(std::string_view name) {
 class BucketShelf final : public Shelf {
   public:
     explicit BucketShelf(const settings::Settings& settings)
-        : bucket_(settings), scratch_(settings.snapshots_path) {}
+        : bucket_(settings), directory_(settings.snapshots_path) {}
 
     base::Status add(const std::string& folder, const std::string& name, const std::string& archive,
                      std::string_view checksum) const override {
@@ -66,12 +66,10 @@ class BucketShelf final : public Shelf {
     // Returns a copy that has no name, so that it ends with its last user.
     base::Result<base::File> open(const std::string& folder,
                                   const std::string& name) const override {
-        const std::string path = base::cat(scratch_, "/incomplete-download-", ++downloads_);
-        GRAPE_TRY(base::make_directory(scratch_, nullptr));
-        base::remove_tree(path);  // a crash may have left it
+        GRAPE_ASSIGN(const auto scratch, Scratch::make(directory_));
+        const std::string path = scratch->path_of("download");
         GRAPE_ASSIGN(base::File writer, base::File::open(path, base::File::Mode::create, nullptr));
         base::Result<base::File> reader = base::File::open(path, base::File::Mode::read, nullptr);
-        GRAPE_TRY(base::remove_file(path, nullptr));
         uint64_t size = 0;
         GRAPE_TRY(bucket_.get(key_of(folder, name), [&](std::string_view part) {
             return writer.write_at(std::exchange(size, size + part.size()), base::as_bytes(part));
@@ -90,8 +88,7 @@ class BucketShelf final : public Shelf {
     }
 
     const Bucket bucket_;
-    const std::string scratch_;
-    mutable std::atomic<uint64_t> downloads_ = 0;
+    const std::string directory_;  // for temporary files
 };
 
 }  // namespace

@@ -20,9 +20,6 @@ using base::Status;
 namespace {
 
 constexpr std::string_view kCollectionPrefix = "collection-";
-constexpr std::string_view kRestoreScratch = "/incomplete-restore",
-                           kCreateScratch = "/incomplete-snapshot",
-                           kLentScratch = "/incomplete-backups";
 
 // Returns a name such as "words-2026-12-25-22-43-33-120.snapshot".
 std::string new_name(const Subject& subject) {
@@ -93,20 +90,22 @@ Status receive_and_unpack(const Store::Restore& restore,
     return base::remove_file(path, nullptr);
 }
 
-// Returns the collection that was asked for, or the only one, or the one with the new name.
-Result<std::string> choose_collection(engine::Database& snapshot,
-                                      const engine::RestoreOptions& restore) {
-    const std::string& wanted = restore.from.empty() ? restore.to : restore.from;
+Result<std::vector<std::string>> collections_in(engine::Database& snapshot) {
     GRAPE_ASSIGN(const reply::Reply list, snapshot.execute({request::GetCollections{}, {}}));
-    const std::vector<std::string>& names = std::get<reply::CollectionNames>(list.body).names;
+    return std::get<reply::CollectionNames>(list.body).names;
+}
+
+// Returns the collection that was asked for, or the only one, or the one with the new name.
+Result<std::string> choose_collection(engine::Database& snapshot, const Store::Restore& restore) {
+    const std::string& wanted = restore.from.empty() ? restore.collection : restore.from;
+    GRAPE_ASSIGN(const std::vector<std::string> names, collections_in(snapshot));
     if (names.size() == 1 && restore.from.empty()) return names.front();
     if (std::ranges::count(names, wanted) != 0) return wanted;
     return Status::make_invalid("snapshot: has ", names.size(), " collections, but none named '",
                                 wanted, "'; the parameter from_collection chooses one");
 }
 
-Status restore_from(engine::OpenOptions options, engine::Database& database,
-                    engine::RestoreOptions restore) {
+Status open_unpacked(engine::OpenOptions options, const UseDatabase& use) {
     constexpr uint64_t kPageBytesMax = 300u << 20;  // enough for the largest point
     options.sizes.reply_bytes_max = kPageBytesMax;
     options.create_if_missing = false;
@@ -119,46 +118,60 @@ Status restore_from(engine::OpenOptions options, engine::Database& database,
         return Status::make_invalid("snapshot: damaged, or not made by Grape: ",
                                     snapshot.status().message());
     }
-    GRAPE_ASSIGN(restore.from, choose_collection(**snapshot, restore));
-    const Status restored = database.restore_collection(**snapshot, restore);
-    if (restored.code() != base::Code::corrupt) return restored;
-    return Status::make_invalid("snapshot: damaged: ", restored.message());
+    const Status used = use(**snapshot);
+    if (used.code() != base::Code::corrupt) return used;
+    return Status::make_invalid("snapshot: damaged: ", used.message());
 }
 
 }  // namespace
-
-void Store::delete_leftovers() const {
-    for (const std::string_view scratch : {kRestoreScratch, kCreateScratch, kLentScratch})
-        base::remove_tree(cat(directory_, scratch));
-}
 
 Status Store::restore(const WithDatabase& with_database, const Restore& restore) {
     const std::shared_ptr<void> running = count_running(restore.collection, &Counts::restoring);
     const Counted turn(restoring_);
     if (turn.earlier() != 0)
         return Status::make_busy("another snapshot is being restored; try again");
-    return with_database([&](engine::Database& database) { return restore_in(database, restore); });
+    return with_database([&](engine::Database& database) {
+        return unpack(restore, [&](engine::Database& snapshot) -> Status {
+            GRAPE_ASSIGN(const std::string from, choose_collection(snapshot, restore));
+            return database.restore_collection(
+                snapshot, {from, restore.collection, [&] { return check_restore(restore); }});
+        });
+    });
 }
 
-Status Store::restore_in(engine::Database& database, const Restore& restore) const {
-    const std::string scratch = cat(directory_, kRestoreScratch), copy = cat(scratch, "/database");
-    base::remove_tree(scratch);  // an exception may have left it
-    GRAPE_TRY(base::make_directory(directory_, nullptr));
-    GRAPE_TRY(base::make_new_directory(scratch, nullptr));
-    const auto check = [&](uint64_t bytes = 0) -> Status {
-        if (is_stopped_) return Status::make_closed("the server is stopping");
-        GRAPE_TRY(restore.check());
-        return check_room(bytes);
-    };
+Status Store::restore_all(const TargetOf& target_of, const Restore& restore) const {
+    return unpack(restore, [&](engine::Database& snapshot) -> Status {
+        GRAPE_ASSIGN(const std::vector<std::string> names, collections_in(snapshot));
+        std::vector<WithDatabase> targets(names.size());
+        for (size_t i = 0; i < names.size(); ++i) {
+            GRAPE_ASSIGN(targets[i], target_of(names[i]));
+        }
+        for (size_t i = 0; i < names.size(); ++i) {
+            GRAPE_TRY(targets[i]([&](engine::Database& database) {
+                return database.restore_collection(
+                    snapshot, {names[i], names[i], [&] { return check_restore(restore); }});
+            }));
+        }
+        return {};
+    });
+}
+
+Status Store::check_restore(const Restore& restore, uint64_t bytes) const {
+    if (is_stopped_) return Status::make_closed("the server is stopping");
+    GRAPE_TRY(restore.check());
+    return check_room(bytes);
+}
+
+Status Store::unpack(const Restore& restore, const UseDatabase& use) const {
+    GRAPE_ASSIGN(const auto scratch, Scratch::make(directory_));
+    const std::string copy = scratch->path_of("database");
+    const auto check = [&](uint64_t bytes) { return check_restore(restore, bytes); };
+    GRAPE_TRY(receive_and_unpack(restore, check, scratch->path_of("archive"), copy));
     engine::OpenOptions options;
     options.path = copy;
     options.memory_bytes_max = memory_bytes_max_;
-    Status status = receive_and_unpack(restore, check, cat(scratch, "/archive"), copy);
     if (::access(cat(copy, "/KEYS").c_str(), F_OK) == 0) options.key = key_;
-    if (status.ok())
-        status = restore_from(options, database, {restore.from, restore.collection, check});
-    base::remove_tree(scratch);
-    return status;
+    return open_unpacked(options, use);
 }
 
 Result<Description> Store::find(const std::string& folder, std::string_view name) const {
@@ -208,9 +221,11 @@ std::shared_ptr<void> Store::count_running(const std::string& collection, uint64
 Result<Description> Store::create(const WithDatabase& with_database, const Subject& subject) {
     const std::shared_ptr<void> running = count_running(collection_of(subject), &Counts::creating);
     Description made;
-    GRAPE_TRY(
-        copy_in_turn(with_database, subject, [&](const std::string& copy, uint64_t) -> Status {
-            GRAPE_ASSIGN(made, shelve(copy, subject));
+    std::unique_ptr<Scratch> scratch;
+    GRAPE_TRY(copy_in_turn(
+        with_database, subject, scratch, [&](const std::string& copy, uint64_t) -> Status {
+            GRAPE_ASSIGN(made, shelve(copy, scratch->path_of("archive"), subject));
+            scratch.reset();  // before the next snapshot needs the room
             return {};
         }));
     created_wall_ms_ = base::Clock::system().wall_ms();
@@ -221,41 +236,35 @@ Result<Description> Store::create(const WithDatabase& with_database, const Subje
 
 Status Store::lend_copy(const WithDatabase& with_database, const Subject& subject,
                         const UseCopy& use) {
-    const base::Path lent = cat(directory_, kLentScratch, '/', ++lent_copies_);
-    const std::unique_ptr<const base::Path, void (*)(const base::Path*)> owner(
-        &lent, [](const base::Path* path) { base::remove_tree(*path); });
+    std::unique_ptr<Scratch> scratch;
+    std::string directory;
     uint64_t points = 0;
-    GRAPE_TRY(copy_in_turn(with_database, subject,
-                           [&](const std::string& copy, uint64_t count) -> Status {
-                               points = count;
-                               GRAPE_TRY(base::make_directory(lent.parent(), nullptr));
-                               return base::rename_directory(copy, lent);
-                           }));
-    return use(lent.text(), points);
+    GRAPE_TRY(
+        copy_in_turn(with_database, subject, scratch, [&](const std::string& copy, uint64_t count) {
+            directory = copy;
+            points = count;
+            return Status();
+        }));
+    return use(directory, points);
 }
 
 Status Store::copy_in_turn(const WithDatabase& with_database, const Subject& subject,
-                           const UseCopy& use) {
+                           std::unique_ptr<Scratch>& scratch, const UseCopy& use) {
     constexpr uint32_t kWaitingMax = 4;  // each occupies a thread for writes
     const Counted turn(creating_);
     if (turn.earlier() > kWaitingMax)
         return Status::make_busy("other snapshots are being created; try again");
     const base::MutexLock lock(create_mutex_);
-    const std::string scratch = cat(directory_, kCreateScratch);
-    base::remove_tree(scratch);  // an exception may have left it
-    Status used = with_database([&](const engine::Database& database) -> Status {
-        GRAPE_TRY(base::make_directory(directory_, nullptr));
-        GRAPE_TRY(base::make_new_directory(scratch, nullptr));
-        const std::string copy = cat(scratch, "/database");
+    return with_database([&](const engine::Database& database) -> Status {
+        GRAPE_ASSIGN(scratch, Scratch::make(directory_));
+        const std::string copy = scratch->path_of("database");
         GRAPE_ASSIGN(const uint64_t points, back_up(database, subject, copy));
         return use(copy, points);
     });
-    base::remove_tree(scratch);
-    return used;
 }
 
-Result<Description> Store::shelve(const std::string& copy, const Subject& subject) const {
-    const std::string archive = cat(directory_, kCreateScratch, "/archive");
+Result<Description> Store::shelve(const std::string& copy, const std::string& archive,
+                                  const Subject& subject) const {
     GRAPE_TRY(check_room(size_of_files(copy)));
     GRAPE_ASSIGN(const std::string checksum, write_archive(copy, archive));
 

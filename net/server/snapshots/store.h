@@ -18,6 +18,7 @@
 #include "core/base/mutex.h"
 #include "core/engine/database.h"
 #include "net/server/snapshots/archive.h"
+#include "net/server/snapshots/scratch.h"
 #include "net/server/snapshots/shelf.h"
 
 namespace grape::net::server::snapshots {
@@ -47,9 +48,6 @@ class Store {
           key_(std::move(key)),
           reserve_bytes_(reserve_bytes) {}
 
-    // Deletes the temporary files that a crash has left. Those of a restore may be unencrypted.
-    // Call it before all other functions.
-    void delete_leftovers() const;
     // Waits while another snapshot is being created. Returns Code::busy if too many are waiting.
     base::Result<Description> create(const WithDatabase& with_database, const Subject& subject);
     // Makes a backup as create() does, and calls `use` with its temporary directory. Other
@@ -78,6 +76,10 @@ class Store {
     // Creates or replaces a collection from a snapshot. Returns Code::busy while another one is
     // being restored.
     base::Status restore(const WithDatabase& with_database, const Restore& restore);
+    // The same for all collections of a snapshot, which keep their names. `restore.collection` is
+    // not used. Nothing is restored unless `target_of` succeeds for each of them.
+    using TargetOf = std::function<base::Result<WithDatabase>(const std::string& collection)>;
+    base::Status restore_all(const TargetOf& target_of, const Restore& restore) const;
     // Cancels the running restore and all later ones.
     void stop() { is_stopped_ = true; }
 
@@ -92,15 +94,19 @@ class Store {
   private:
     // Counts a call as running until the result is destroyed.
     std::shared_ptr<void> count_running(const std::string& collection, uint64_t Counts::*count);
+    // Makes a backup in `scratch`, which it creates.
     base::Status copy_in_turn(const WithDatabase& with_database, const Subject& subject,
-                              const UseCopy& use);
+                              std::unique_ptr<Scratch>& scratch, const UseCopy& use);
     base::Status check_room(uint64_t bytes) const;
     // Returns the number of points.
     base::Result<uint64_t> back_up(const engine::Database& database, const Subject& subject,
                                    const std::string& path) const;
     base::Result<Description> find(const std::string& folder, std::string_view name) const;
-    base::Result<Description> shelve(const std::string& copy, const Subject& subject) const;
-    base::Status restore_in(engine::Database& database, const Restore& restore) const;
+    base::Result<Description> shelve(const std::string& copy, const std::string& archive,
+                                     const Subject& subject) const;
+    base::Status check_restore(const Restore& restore, uint64_t bytes = 0) const;
+    // Calls `use` with the database in the snapshot.
+    base::Status unpack(const Restore& restore, const UseDatabase& use) const;
 
     const std::string directory_;
     const std::unique_ptr<Shelf> shelf_;
@@ -109,7 +115,7 @@ class Store {
     const uint64_t reserve_bytes_;
     std::atomic<bool> is_stopped_ = false;
     std::atomic<uint32_t> creating_ = 0, restoring_ = 0;  // with the calls that wait
-    std::atomic<uint64_t> lent_copies_ = 0, created_wall_ms_ = 0;
+    std::atomic<uint64_t> created_wall_ms_ = 0;
     base::Mutex create_mutex_;
     mutable base::Mutex counts_mutex_;
     std::map<std::string, Counts> counts_ GRAPE_GUARDED_BY(counts_mutex_);
