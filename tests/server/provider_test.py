@@ -37,6 +37,21 @@ def each_provider_gets_requests_within_its_limits(folder):
             assert (hit["id"], hit["score"]) == (1000, name in ("gemini", "nvidia")) and set(provider.statuses) == {200}
 
 
+def strict_mode_refuses_texts_before_the_provider_gets_them(folder):
+    def query(limit):
+        body = {"query": {"text": "a", "model": MODEL}, "limit": limit}
+        return server.send("POST", "/collections/c/points/query", body).status
+
+    with Provider("openai") as provider, start(folder, provider) as server:
+        assert server.send("PATCH", "/collections/c", {"strict_mode_config": {
+            "enabled": True, "upsert_max_batchsize": 2, "max_query_limit": 5, "read_rate_limit": 1,
+            "write_rate_limit": 2}}).result
+        assert (upsert(server, "abc").status, query(6), provider.statuses) == (400, 400, [])
+        # Each request takes its credits only once.
+        assert (upsert(server, "ab").status, query(5), provider.statuses) == (200, 200, [200] * 2)
+        assert (upsert(server, "ab").status, query(5), provider.statuses) == (429, 429, [200] * 2)
+
+
 def a_proxy_gets_no_requests_for_this_machine(folder):
     with Provider("openai", "127.0.0.2") as provider, Provider("openai") as proxy:
         with mock.patch.dict(os.environ, http_proxy=proxy.url, no_proxy=""), start(folder, provider) as server:

@@ -37,7 +37,7 @@ Status RateLimits::take(const Demand& demand, uint64_t now_us) {
         bucket.filled_us = now_us;
     }
     if (bucket.tokens >= wanted) {
-        bucket.tokens -= wanted;
+        if (!demand.is_trial) bucket.tokens -= wanted;
         return {};
     }
     const double wait_s = std::ceil((wanted - bucket.tokens) / capacity * 60);

@@ -19,6 +19,7 @@ class RateLimits {
         bool is_write = false;
         uint64_t tokens = 0;
         uint64_t tokens_per_minute = 0;
+        bool is_trial = false;  // the tokens stay in the bucket
     };
     // Takes the tokens. Returns Code::busy if there are not enough yet, and Code::limit if there
     // never will be.

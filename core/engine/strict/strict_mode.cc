@@ -157,7 +157,7 @@ class CollectionCheck {
     }
 
     // Call this after all parts have passed.
-    Status finish(uint64_t timeout_s, RateLimits& rates) const;
+    Status finish(uint64_t timeout_s, RateLimits& rates, bool is_trial) const;
 
   private:
     struct Growing {
@@ -327,14 +327,14 @@ Status CollectionCheck::check(const request::CreateFieldIndex& r) {
     return check_quota("max_payload_index_count", others, mode_.max_payload_index_count);
 }
 
-Status CollectionCheck::finish(uint64_t timeout_s, RateLimits& rates) const {
+Status CollectionCheck::finish(uint64_t timeout_s, RateLimits& rates, bool is_trial) const {
     GRAPE_TRY(check_max("max_timeout", "timeout", timeout_s, mode_.max_timeout));
     if (adds_data_) GRAPE_TRY(check_machine_usage(services_, mode_));
     const bool is_write = write_tokens_ != 0;
     const uint64_t rate = is_write ? mode_.write_rate_limit : mode_.read_rate_limit;
     const uint64_t tokens = is_write ? write_tokens_ : read_tokens_;
     if (rate == StrictMode::kNoLimit || tokens == 0) return {};
-    return rates.take({collection_.number(), is_write, tokens, rate},
+    return rates.take({collection_.number(), is_write, tokens, rate, is_trial},
                       services_.clock->monotonic_us());
 }
 
@@ -343,6 +343,7 @@ struct RequestCheck {
     const snapshot::Services& services;
     const snapshot::Snapshot& snapshot;
     std::map<uint32_t, CollectionCheck> collections = {};
+    bool has_texts = false;
 
     template <typename Part>
     Status operator()(const Part& part) {
@@ -363,7 +364,20 @@ struct RequestCheck {
         return {};
     }
 
+    void find_texts(const auto& part) {
+        const auto look = [this](const auto& input) {
+            has_texts = has_texts || std::holds_alternative<request::Document>(input);
+        };
+        if constexpr (requires { part.search; }) find_texts(part.search);
+        if constexpr (requires { part.prefetch; }) request::for_each_example(part, look);
+        if constexpr (requires { part.points; }) {
+            for (const request::PointInput& point : part.points)
+                for (const request::NamedVector& each : point.vectors) look(each.data);
+        }
+    }
+
     Status check_in(const std::string& name, const auto& part) {
+        find_texts(part);
         const base::Result<const snapshot::CollectionState*> found = snapshot.find(name);
         if (!found.ok() || (*found)->collection->strict_mode() == nullptr) return {};
         const uint32_t number = (*found)->collection->number();
@@ -382,7 +396,7 @@ Status check_request(const snapshot::Services& services, RateLimits& rates,
     RequestCheck check{services, *snapshot};
     GRAPE_TRY(std::visit(check, request.body));
     for (const auto& [number, each] : check.collections)
-        GRAPE_TRY(each.finish(request.timeout_s, rates));
+        GRAPE_TRY(each.finish(request.timeout_s, rates, check.has_texts));
     return {};
 }
 

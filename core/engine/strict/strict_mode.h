@@ -12,7 +12,8 @@
 namespace grape::engine::strict {
 
 // Returns Code::limit, or Code::busy if the request must wait for a rate limit. Takes its tokens
-// otherwise. Collections that do not exist are left for the request itself to report.
+// otherwise. Collections that do not exist are left for the request itself to report. A request
+// that still has texts takes no tokens, so a server can check it before it computes their vectors.
 base::Status check_request(const snapshot::Services& services, RateLimits& rates,
                            const request::Request& request);
 

@@ -387,6 +387,16 @@ rest::Execute Call::executor() {
             services_.cluster.get()};
 }
 
+// Keeps a request that strict mode will refuse from using a model. A write with an idempotency key
+// is left to the database, because its repetition must succeed.
+Status Call::check_strict_mode(const request::Request& request) const {
+    if (services_.cluster != nullptr || !request.write.idempotency_key.empty()) return {};
+    Status status = services_.database->check_allowed(request);
+    const bool is_strict =
+        status.code() == Code::limit || status.reason() == base::Reason::rate_limit;
+    return is_strict ? status : Status();
+}
+
 // As without texts, a write continues after its client has left.
 Status Call::check_embedding(const request::Request& request) const {
     if (outlives_client(request)) return {};
@@ -401,6 +411,7 @@ Result<reply::Reply> Call::execute(request::Request&& request) {
     GRAPE_TRY(services_.quotas.admit(request.body));
     if (embed::Documents documents(request.body); !documents.empty()) {
         if (place_ != Place::worker) return defer();  // a model has no deadline
+        GRAPE_TRY(check_strict_mode(request));
         const embed::CheckStop check_stop = [&] { return check_embedding(request); };
         GRAPE_ASSIGN(const std::vector<embed::Vector> vectors,
                      documents.embed(services_.models, check_stop));

@@ -123,6 +123,7 @@ class Call : public std::enable_shared_from_this<Call> {
     bool outlives_client(const request::Request& request) const {
         return request.is_internal && permission_.level == access::Level::manage;
     }
+    base::Status check_strict_mode(const request::Request& request) const;
     base::Status check_embedding(const request::Request& request) const;
     Workers::Kind kind_of_work() const;
     // Returns false if a worker must run the call.
