@@ -12,6 +12,7 @@
 #include "net/server/cluster/open.h"
 #include "net/server/grpc/calls.h"
 #include "net/server/http/protocols.h"
+#include "net/server/otlp.h"
 #include "net/server/rest_call.h"
 #include "net/server/snapshots/scratch.h"
 #include "net/server/url_call.h"
@@ -83,7 +84,9 @@ Status Server::start() {
         const auto port = static_cast<uint16_t>(i == 0 ? settings.http_port : settings.grpc_port);
         GRAPE_ASSIGN(listeners[i], Listener::open(settings.host, port));
     }
-    GRAPE_ASSIGN(services_.cluster, cluster::open(settings, services_.program, services_.log));
+    GRAPE_ASSIGN(services_.exporter, make_exporter(settings, services_.log));
+    GRAPE_ASSIGN(services_.cluster, cluster::open(settings, services_.program, services_.log,
+                                                  services_.exporter.get()));
     GRAPE_TRY(open_database());
     GRAPE_TRY(open_services(services_));
     GRAPE_TRY(call::restore_at_start(services_));

@@ -95,8 +95,9 @@ Call::Call(Services& services, const http::Head& head, std::shared_ptr<http::Exc
       endpoint_(endpoint),
       left_status_(left_status),
       started_us_(base::Clock::system().monotonic_us()),
+      span_(services.exporter.get(), head, services.settings.enable_tls),
       peer_(head.peer),
-      trace_id_(trace_id_of(head)) {
+      trace_id_(span_.context().is_valid() ? span_.trace_id() : std::string(trace_id_of(head))) {
     if (services.cluster == nullptr) return;
     cluster_headers_ = {std::string(head.header("x-grape-consistency")),
                         std::string(head.header("x-grape-acknowledge")),
@@ -104,6 +105,7 @@ Call::Call(Services& services, const http::Head& head, std::shared_ptr<http::Exc
     const std::string_view path = endpoint.path;
     if (path == "/metrics" || path == "/telemetry" || path == "/health" || path == "/cluster")
         cluster_headers_ = {"eventual", "", "", true};
+    cluster_headers_.span = span_.context();
 }
 
 Call::~Call() {
@@ -321,6 +323,7 @@ Status Call::check_condition() {
     rights_.condition->server_timeout_s = services_.settings.search_timeout_s;
     // The client must not choose the consistency: an old replica would accept a revoked token.
     ClusterHeaders linearizable;
+    linearizable.span = span_.context();
     return judge_condition(execute_as_is(*rights_.condition, linearizable), *share_);
 }
 
@@ -491,6 +494,7 @@ void Call::record(int status) {
     // work() begins by checking the access.
     if (read_kind_) services_.short_reads.note(*read_kind_, now_us - access_checked_us_);
     services_.statistics.add(endpoint_, status, duration_us, collection_);
+    span_.end(endpoint_, status, started_us_, now_us);
     const double duration_s = static_cast<double>(duration_us) / 1e6;
     // A full disk is logged once, not for each request.
     constexpr uint64_t kMinuteUs = 60'000'000;

@@ -14,6 +14,7 @@
 
 #include "core/rest/operation.h"
 #include "net/server/call/services.h"
+#include "net/server/report/request_span.h"
 
 namespace grape::net::server::call {
 
@@ -143,6 +144,7 @@ class Call : public std::enable_shared_from_this<Call> {
     report::Endpoint endpoint_;
     const int left_status_;
     const uint64_t started_us_;
+    const report::RequestSpan span_;
     const std::string peer_, trace_id_;
     ClusterHeaders cluster_headers_;
     std::string key_;

@@ -10,6 +10,7 @@
 #include "core/engine/database.h"
 #include "core/rest/key_states.h"
 #include "core/rest/routes.h"
+#include "net/trace/span.h"
 
 namespace grape::net::server::call {
 
@@ -21,9 +22,16 @@ struct ClusterHeaders {
     uint64_t arrival = 0;                        // a mark of the node; 0: none yet
     std::vector<std::string> without_keys = {};  // for which shard_keys() has returned null
     base::Status unconfirmed = {};               // why shard_keys() has no current catalogue
+    trace::Context span = {};                    // of the request; not valid without traces
 
     // Must be called before each request of a stream.
-    void begin_request() { *this = {consistency, acknowledge, std::move(session), is_monitoring}; }
+    void begin_request() {
+        *this = {.consistency = consistency,
+                 .acknowledge = acknowledge,
+                 .session = std::move(session),
+                 .is_monitoring = is_monitoring,
+                 .span = span};
+    }
 };
 
 class Cluster : public rest::KeyStates {

@@ -111,6 +111,12 @@ rest::HttpReply server_metrics(Services& services, const rest::Match& match,
         reply.body += gauge("grape_disk_free_bytes", "free space for the data", *bytes);
     reply.body += gauge("grape_last_snapshot_timestamp_seconds", "0 if this process has made none",
                         services.snapshots.last_created_wall_ms() / 1000);
+    if (services.exporter != nullptr) {
+        constexpr std::string_view kName = "grape_dropped_spans_total";
+        reply.body +=
+            base::cat(rest::metric_head(kName, "counter", "spans that no collector has got"), kName,
+                      ' ', services.exporter->dropped(), '\n');
+    }
     reply.body += gauge("app_status_recovery_mode", "always 0: Grape has no such mode", 0);
     reply.body += gauge("cluster_enabled", "whether this is a node of a cluster",
                         services.cluster != nullptr ? 1 : 0);

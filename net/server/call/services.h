@@ -1,5 +1,5 @@
 // Services: what all calls of a server share. Thread-safe: each member is, and `database`,
-// `cluster` and `dashboard` are set before the first call arrives.
+// `cluster`, `exporter` and `dashboard` are set before the first call arrives.
 #pragma once
 
 #include <memory>
@@ -35,6 +35,7 @@ struct Services {
     const settings::Program program;
     const uint64_t started_wall_ms = base::Clock::system().wall_ms();
     const report::Log log{settings, program};
+    std::unique_ptr<trace::Exporter> exporter;  // null without traces
     report::AuditLog audit_log{settings, log};
     report::Statistics statistics;
     report::CollectionCosts costs;

@@ -332,7 +332,7 @@ class ClusterNode final : public call::Cluster {
 
 Result<std::unique_ptr<call::Cluster>> open(const settings::Settings& settings,
                                             const settings::Program& program,
-                                            const report::Log& log) {
+                                            const report::Log& log, trace::Exporter*) {
     if (settings.bootstrap.empty() && settings.join.empty() &&
         !Host::is_node_directory(settings.storage_path)) {
         if (settings.cluster_token.empty()) return std::unique_ptr<call::Cluster>();

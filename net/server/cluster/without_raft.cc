@@ -4,7 +4,8 @@
 namespace grape::net::server::cluster {
 
 base::Result<std::unique_ptr<call::Cluster>> open(const settings::Settings& settings,
-                                                  const settings::Program&, const report::Log&) {
+                                                  const settings::Program&, const report::Log&,
+                                                  trace::Exporter*) {
     if (settings.bootstrap.empty() && settings.join.empty())
         return std::unique_ptr<call::Cluster>();
     return base::Status::make_unsupported(

@@ -75,6 +75,11 @@ void WireWriter::varint(int number, uint64_t value) {
     raw_varint(value);
 }
 
+void WireWriter::fixed64(int number, uint64_t value) {
+    tag(number, WireType::fixed64);
+    out_.append(reinterpret_cast<const char*>(&value), sizeof(value));
+}
+
 void WireWriter::real(int number, double value) {
     tag(number, WireType::fixed64);
     out_.append(reinterpret_cast<const char*>(&value), sizeof(value));

@@ -28,6 +28,7 @@ class WireWriter {
   public:
     WireWriter();
     void varint(int number, uint64_t value);
+    void fixed64(int number, uint64_t value);
     void real(int number, double value);
     void real(int number, float value);
     void bytes(int number, std::string_view value);

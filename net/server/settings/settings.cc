@@ -14,6 +14,7 @@
 #include "core/base/split.h"
 #include "net/server/settings/placeholder.h"
 #include "net/server/settings/qdrant_forms.h"
+#include "net/server/settings/tracing.h"
 
 namespace grape::net::server::settings {
 
@@ -193,6 +194,17 @@ const Setting kSettings[] = {
      "its directory; default: that of the database with -audit"},
     {"audit.max_log_files", Whole{&Settings::audit_files_max, 1, 100'000},
      "how many files to keep; each day has one"},
+    {"tracing.endpoint", Text{&Settings::trace_endpoint},
+     "where to send spans by OTLP, such as http://localhost:4318/v1/traces; default: nowhere"},
+    {"tracing.headers", Text{&Settings::trace_headers, true},
+     "for the collector, as NAME=VALUE with commas between them"},
+    {"tracing.service_name", Text{&Settings::trace_service}, "default: grape"},
+    {"tracing.resource_attributes", Text{&Settings::trace_resource},
+     "describe this server, in the form of the headers"},
+    {"tracing.sample_ratio", Number<double>{&Settings::trace_ratio, 0, 1},
+     "the share of requests that get a span"},
+    {"tracing.follow_parent", Switch{&Settings::trace_follows_parent},
+     "whether the header traceparent decides that instead, if a request has it"},
 };
 
 std::string in_lower_case(std::string_view text) {
@@ -423,7 +435,7 @@ enum class Verdict : uint8_t { use, ignore, refuse };
 Verdict verdict_on(std::string Settings::*secret, const Settings& given, const Settings* running) {
     if (secret == &Settings::encryption_key || secret == &Settings::embedder_key ||
         secret == &Settings::alternative_encryption_key || secret == &Settings::cluster_token ||
-        secret == &Settings::alternative_token)
+        secret == &Settings::alternative_token || secret == &Settings::trace_headers)
         return Verdict::use;
     // A reload does not change the address, and never makes a variable a key.
     const bool is_closed = is_loopback(running != nullptr ? running->host : given.host) ||
@@ -532,6 +544,7 @@ std::string value_line(std::string_view name, const Setting& setting, const Sett
 Result<Loaded> load(const Sources& sources, const Settings* running) {
     Loaded out;
     if (!sources.file.empty()) GRAPE_TRY(read_file(sources.file, out));
+    read_otel_variables(sources.environment, out);
     GRAPE_TRY(read_environment(sources.environment, "QDRANT__", out));
     GRAPE_TRY(read_database_key(sources.environment, out.settings));
     GRAPE_TRY(read_environment(sources.environment, "GRAPE__", out));
@@ -541,6 +554,7 @@ Result<Loaded> load(const Sources& sources, const Settings* running) {
     choose_host(out);
     GRAPE_TRY(check_secrets(running, out));
     GRAPE_TRY(adopt_qdrant_cluster(sources.environment, out));
+    GRAPE_TRY(check_tracing(out.settings));
     GRAPE_TRY(complete(out.settings));
     return out;
 }

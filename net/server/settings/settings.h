@@ -66,6 +66,10 @@ struct Settings {
     std::string audit_path;
     uint64_t audit_files_max = 7;
 
+    std::string trace_endpoint, trace_headers, trace_service, trace_resource;
+    double trace_ratio = 1;
+    bool trace_follows_parent = true;
+
     bool has_key() const {
         return !api_key.empty() || !alternative_key.empty() || !read_only_key.empty();
     }
