@@ -23,8 +23,9 @@ struct Call {
     Level level = Level::quorum;
     raft::Data request = nullptr;
     uint64_t timeout_ms = 0;
-    uint64_t index = 0;  // for Level::session
-    NodeId node = 0;     // for a read: the only node that may answer; 0: any
+    uint64_t index = 0;        // for Level::session
+    NodeId node = 0;           // for a read: the only node that may answer; 0: any
+    trace::Context span = {};  // valid only if the call is traced
 };
 
 struct Outcome {

@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "net/cluster/catalogue.h"
+#include "net/trace/span.h"
 
 namespace grape::net::cluster {
 
@@ -49,6 +50,7 @@ struct Attempt {
     uint64_t index = 0;
     raft::Data request = nullptr;  // a read without one only waits for its level
     Detour detour = {};
+    trace::Context span = {};  // as in Call
 };
 
 struct Answer {

@@ -81,7 +81,10 @@ class Replica {
     bool is_stalled() const { return is_stalled_; }
     ReplicaId arbiter() const { return arbiter_; }
     bool is_arbiter() const { return arbiter_ == group_.id(); }
-    bool has_data() const { return !is_arbiter() && applied_ >= group_.log().snapshot().index; }
+    // A start deletes data that has no log.
+    bool has_data() const {
+        return !is_arbiter() && group_.is_durable() && applied_ >= group_.log().snapshot().index;
+    }
     // Returns for how long committed entries have waited without any being applied.
     uint64_t stuck_ms() const { return now_ms_ - progressed_ms_; }
     bool is_faulty() const { return is_faulty_; }

@@ -226,8 +226,8 @@ bool Router::should_spare(const Running& running, NodeId node, NodeId other) con
 
 void Router::send(const Running& running, NodeId to) {
     const Call& call = running.call;
-    out_.messages.emplace_back(to,
-                               Attempt{call.group, call.id, call.level, call.index, call.request});
+    out_.messages.emplace_back(
+        to, Attempt{call.group, call.id, call.level, call.index, call.request, {}, call.span});
 }
 
 void Router::fail(const Running& running, Status status) {

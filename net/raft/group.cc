@@ -21,6 +21,7 @@ constexpr size_t kHeldMessagesMax = 1000;  // that wait for a vote to become dur
 
 Group::Group(ReplicaId id, StoredLog stored, bool is_new, uint64_t seed, uint64_t now_ms)
     : id_(id),
+      is_new_(is_new),
       shim_(shim_create(id, static_cast<unsigned>(seed), kElectionMs, kHeartbeatMs), shim_destroy),
       log_(stored.header.snapshot),
       now_ms_(now_ms),

@@ -66,6 +66,8 @@ class Group {
     uint64_t term() const { return state_.term; }
     uint64_t commit() const { return commit_; }
     uint64_t stored_index() const { return stored_index_; }
+    // Returns whether the log exists on disk.
+    bool is_durable() const { return !is_new_ || stored_change_ != 0; }
     bool is_leader() const { return state_.role == SHIM_LEADER; }
     bool is_installing() const { return install_change_ != 0; }
     // Returns 0 if no leader has been heard from recently.
@@ -117,6 +119,7 @@ class Group {
     bool is_ready() const { return is_leader() && log_.term_at(commit_) == state_.term; }
 
     const ReplicaId id_;
+    const bool is_new_;
     std::unique_ptr<shim, void (*)(shim*)> shim_;
     shim_state state_ = {};
     Log log_;

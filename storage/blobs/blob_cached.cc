@@ -18,6 +18,7 @@
 #include <memory>
 #include <vector>
 
+#include "core/base/clock.h"
 #include "core/base/system/memory.h"
 #include "core/base/system/prefetch.h"
 #include "core/base/system/strict_files.h"
@@ -257,9 +258,17 @@ void FileMap::note_small_read(uint64_t offset, uint64_t size) const {
     const uint8_t before = heat_[index].load(std::memory_order_relaxed);
     if (before == kHotPages) return;
     const uint64_t after = std::min(kHotPages, before + 1 + size / kBlobPageBytes);
+    // Many stretches become hot at once. A pause as long as the last move spreads them over the
+    // requests.
+    static std::atomic<uint64_t> next_move_us = 0;
+    const uint64_t now_us = after < kHotPages ? 0 : base::Clock::system().monotonic_us();
+    if (after == kHotPages && now_us < next_move_us.load(std::memory_order_relaxed)) return;
     heat_[index].store(static_cast<uint8_t>(after), std::memory_order_relaxed);
     if (after < kHotPages) return;
-    if (base::system::move_to_huge_page(data_ + index * kHugePageBytes)) return;
+    const bool has_moved = base::system::move_to_huge_page(data_ + index * kHugePageBytes);
+    next_move_us.store(2 * base::Clock::system().monotonic_us() - now_us,
+                       std::memory_order_relaxed);
+    if (has_moved) return;
     // A failure does no harm, but may be as slow as a move.
     end_moves();
 }

@@ -274,7 +274,8 @@ def wrong_starts_are_refused(folder):
     with Server(folder) as server:
         assert server.send("GET", "/cluster").result == {"status": "disabled"}
         assert server.send("DELETE", "/cluster/peer/1").status == server.send("POST", "/cluster/recover").status == 405
-    assert "not the directory of a node" in error_of("db", "--bootstrap", "127.0.0.1")
+    assert "but not join one" in error_of("db", "--join", "127.0.0.1")
+    assert "not the directory of a node" in error_of(".", "--bootstrap", "127.0.0.1")
     assert "cluster.token" in error_of("new", "--join", "127.0.0.1", token="short")
     assert "use --join" in error_of("empty")
     assert "not allowed with" in error_of("new", "--join", "a", "--bootstrap", "b")

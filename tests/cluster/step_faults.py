@@ -121,7 +121,7 @@ def move(folder, step, fault, victim):
                 return {each["peer_id"] for each in layout(cluster[target])["remote_shards"]} == holders - {source}
 
             steps = {"planned": lambda: True,
-                     "copying": lambda: files_in(cluster, target, "scratch"),
+                     "copying": lambda: files_in(cluster, target, "copies"),
                      "fetched": lambda: "fetched the data" in cluster[target].log(),
                      "promoted": lambda: seen_by(target).get("state") == "Active",
                      "handed over": lambda: seen_by(source).get("is_leader") is False,
@@ -134,36 +134,27 @@ def move(folder, step, fault, victim):
         wait_until(lambda: not files_in(cluster, source, "shards"))
 
 
-SPLIT_STEPS = ["planned", "forking", "child begun", "child copied", "trimming", "finished"]
+SPLIT_STEPS = ["planned", "copying", "following", "all following", "finished"]
 
 
 def split(folder, step, fault, victim, aborts=False):
     with IsolatedCluster(folder, 3) as cluster:
-        # An abort must arrive while the parent is still being trimmed.
-        earlier = fill(cluster, 40000 if aborts and step == "trimming" else 6000, 100, shard_number=1)
+        earlier = fill(cluster, 6000, 100, shard_number=1)
         with checked_load(cluster, earlier):
             leader = cluster.leader()
             victims = {"leader": leader, "follower": leader % 3 + 1, "catalogue": catalogue_leader(cluster)}
             watched, other = victims[victim], cluster[victims[victim] % 3 + 1]
 
-            def has_child(number):
-                return len(files_in(cluster, number, "shards")) == 2
-
-            def has_copies():
-                return sum(has_child(each) and not files_in(cluster, each, "scratch") for each in cluster.nodes) >= 2
+            def has_halves(number):
+                return len(files_in(cluster, number, "shards")) == 3
 
             def is_finished():
                 return "is finished" in other.log()
 
-            def holds_reads():
-                """A frozen parent still answers them, but one that deletes points does not."""
-                return Client(timeout=0.2).send(other, "POST", "/collections/c/points", {"ids": [0]})[0] is None
-
             steps = {"planned": lambda: True,
-                     "forking": lambda: files_in(cluster, watched, "scratch"),
-                     "child begun": lambda: has_child(watched),
-                     "child copied": has_copies,
-                     "trimming": lambda: has_copies() and holds_reads() and not is_finished(),
+                     "copying": lambda: files_in(cluster, watched, "scratch"),
+                     "following": lambda: has_halves(watched),
+                     "all following": lambda: all(map(has_halves, cluster.nodes)),
                      "finished": is_finished}
             assert other.send("POST", "/collections/c/cluster", {"start_resharding": {"direction": "up"}}).result
             wait_for_step(steps[step], lambda: step != "finished" and is_finished())

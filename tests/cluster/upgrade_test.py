@@ -32,12 +32,19 @@ def use_everywhere(cluster, name):
             assert other.send("PUT", own, {"vectors": {}}).status == 409
 
 
+def wait_for_shards(cluster, count):
+    wait_until(lambda: all(each.send("GET", "/collections/c/cluster").result["shard_count"] == count
+                           for each in cluster.nodes.values()))
+
+
 def a_cluster_upgrades_node_by_node(folder):
     if "GRAPE_OLD_SERVER" not in os.environ:
-        pytest.skip("needs the server of version 0.3; ./dev upgrade-cluster builds it")
+        pytest.skip("needs the server of an earlier version; ./dev upgrade-cluster builds it")
     split, stored = {"start_resharding": {"direction": "up"}}, set()
     with Mixed(folder) as cluster:
         cluster.create(shard_number=3)
+        cluster.create("two", replication_factor=2)
+        old_format = cluster[1].send("GET", "/cluster").result.get("format", 0)
         for number in (1, 2, 3):
             with Load(cluster, [each for each in (1, 2, 3) if each != number], first_id=number * 1000000) as load:
                 load.wait_for_progress()
@@ -46,7 +53,10 @@ def a_cluster_upgrades_node_by_node(folder):
                 cluster.start(number)
                 wait_until(lambda number=number: cluster[number].send("GET", "/readyz").status == 200)
                 use_everywhere(cluster, f"during{number}_")
-                if number != 3:
+                if number != 3 and old_format != 0:
+                    assert cluster[number].send("POST", "/collections/c/cluster", split).result
+                    wait_for_shards(cluster, 3 + number)
+                elif number != 3:
                     assert b"finish the upgrade" in cluster[1].send("POST", "/collections/c/cluster", split).body
                     assert b"finish the upgrade" in cluster[1].send("PATCH", "/collections/c", {"recall": 0.9}).body
                     packed = {"vectors": {"size": 2, "distance": "Dot", "datatype": "turbo8"}}
@@ -56,6 +66,7 @@ def a_cluster_upgrades_node_by_node(folder):
         newest = cluster[1].send("GET", "/cluster").result["peers"]["1"]["format"]
         wait_until(lambda: cluster[1].send("GET", "/cluster").result["format"] == newest)
         assert cluster[1].send("POST", "/collections/c/cluster", split).result
-        wait_until(lambda: cluster[1].send("GET", "/collections/c/cluster").result["shard_count"] == 4)
+        wait_for_shards(cluster, 4 if old_format == 0 else 6)
+        wait_until(lambda: "arbiters" in cluster[1].send("GET", "/collections/two/cluster").result)
         cluster.check_agreement()
         assert cluster.ids() == stored

@@ -70,6 +70,7 @@ FAULTS = [
      "if (has_data(split->group) || has_data("),
     ("halves_after_take_back", "net/cluster/splitter.cc", "> kFrozenMsMax) return record(split, Step::unwanted);",
      "> 40) send({split, &split->child}, child.parent, 0, encode_step({Kind::take_back, split->group}));"),
+    ("half_without_log", "net/raft/group.cc", "is_new_(is_new)", "is_new_(false)"),
     ("async_write_in_freeze", "net/cluster/replica.cc", "&& !may_refuse_for_split()", ""),
     ("arbiter_reads", "net/cluster/replica.cc", "(is_arbiter() && read.attempt.request != nullptr)", "false"),
     ("arbiter_keeps_leading", "net/cluster/node.cc", "!leader.has_data() ||", ""),

@@ -78,7 +78,8 @@ std::string Recovery::unfinished() const {
         for (const cluster::ReplicaId each : shard.wanted) {
             if (group != kMetadataGroup &&
                 world_.data_of(each, false).index < world_.oracle.acknowledged(group)) {
-                return base::cat("replica ", each, " lacks acknowledged writes");
+                return base::cat("replica ", each,
+                                 " lacks acknowledged writes: ", describe(world_, group));
             }
         }
     }
@@ -212,6 +213,7 @@ void Recovery::return_to_old_disk() {
     world_.call(id, {0, kMetadataGroup, Level::quorum,
                      cluster::encode_command(cluster::MarkStrict{"first"}), kAnswerMs});
     wait_until_settled(true);
+    if (!std::ranges::all_of(world_.catalogue()->shards, survives)) return;  // a shard has moved
     world_.crash(id);
     go_back();
     world_.start(id);

@@ -323,6 +323,7 @@ void World::start_job(Machine& machine, Job job) {
     if (job.kind == Job::Kind::cancel) return;
     uint64_t time_ms = now_ms_ + disk_ms(machine);
     if (job.kind == Job::Kind::fetch && job.node != machine.disk.id) time_ms += between(10, 2000);
+    if (job.kind == Job::Kind::fetch && job.node == machine.disk.id) time_ms = now_ms_;
     if (job.kind == Job::Kind::renew)
         time_ms = std::max(time_ms, machine.applier_free_ms) + between(10, 2000);
     if (job.kind != Job::Kind::apply)
@@ -461,7 +462,8 @@ void World::check_child(cluster::GroupId child, uint64_t fork_index) {
     const cluster::Shard* shard = catalogue_->find_shard(child);
     if (shard == nullptr || !checked_children_.insert(child).second) return;
     const auto count = std::ranges::count_if(shard->wanted, [&](cluster::ReplicaId each) {
-        return data_of(each, true).index >= fork_index;
+        return data_of(each, true).index >= fork_index &&
+               machines_.at(cluster::node_of(each)).disk.logs.contains(each);
     });
     require(static_cast<size_t>(count) > shard->wanted.size() / 2, "group ", child,
             " has too few copies of the points that its parent deletes");

@@ -205,7 +205,8 @@ bench_url() {
 bench_cluster() {
     configure_server
     build server net/server/grape-server
-    local -A scripts=([cost]=bench/cluster_cost.py [placement]=bench/cluster_placement.py)
+    local -A scripts=([cost]=bench/cluster_cost.py [migration]=bench/cluster_migration.py
+        [placement]=bench/cluster_placement.py)
     local script=${scripts[${1:-none}]:-}
     if [ -n "$script" ]; then
         need_python tests/python/requirements.txt

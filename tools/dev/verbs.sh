@@ -11,7 +11,7 @@ usage: ./dev COMMAND [OPTION...]
   serve [OPTION...]    build and start the server, with the data of the demo
   cluster              start three nodes with the data of the demo, kill one, and show that
                        searches and writes go on
-  upgrade-cluster      upgrade a cluster of version 0.3 node by node; needs the git history
+  upgrade-cluster      upgrade clusters of 0.3 and 0.4 node by node; needs the git history
   cluster-faults [--only PATTERN]
                        kill, pause and partition nodes at each step of a move, a split and an
                        upgrade; needs the git history
@@ -72,6 +72,8 @@ usage: ./dev COMMAND [OPTION...]
                        measure how well searches by text and by vectors find relevant texts
   bench cluster [cost] measure requests, failover and idle shards in a cluster of three processes, or
                        its CPU time next to that of a single server
+  bench cluster migration [--points N] [--graphs]
+                       measure requests while a large shard splits and moves
   bench cluster placement [--data FOLDER]
                        measure the recall and the shards of searches when centroids place points
   bench deleting       measure the disk space of a queue
@@ -165,11 +167,13 @@ prepare_cluster_tests() {
 }
 
 verb_upgrade-cluster() {
-    local old
+    local commit old
     prepare_cluster_tests
-    old=$(build_old_server "${OLD_CLUSTERS[0]}")
-    GRAPE_OLD_SERVER=$old GRAPE_SERVER=$BUILD/server/net/server/grape-server "$BUILD/python/bin/pytest" \
-        tests/cluster/upgrade_test.py
+    for commit in "${OLD_CLUSTERS[0]}" "${OLD_CLUSTERS[-1]}"; do
+        old=$(build_old_server "$commit")
+        GRAPE_OLD_SERVER=$old GRAPE_SERVER=$BUILD/server/net/server/grape-server "$BUILD/python/bin/pytest" \
+            tests/cluster/upgrade_test.py
+    done
 }
 
 verb_cluster-faults() {

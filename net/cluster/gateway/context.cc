@@ -16,13 +16,13 @@ std::vector<Outcome> Context::run(std::vector<Call> calls) const {
         confirmation = {0, {}, host.view()->catalogue->index};
     if (!confirmation) {
         std::vector<Outcome> outcomes = host.run_and_confirm(
-            std::move(calls), std::min(timeout_ms(false), kUnavailableMs), consistency.cancelled);
+            std::move(calls), std::min(timeout_ms(false), kUnavailableMs), consistency.client);
         confirmation = std::move(outcomes.back());
         outcomes.pop_back();
         return outcomes;
     }
     if (calls.empty() || !confirmation->status.ok()) return {calls.size(), *confirmation};
-    return host.run(std::move(calls), consistency.cancelled);
+    return host.run(std::move(calls), consistency.client);
 }
 
 Status Context::confirm_catalogue() const {

@@ -30,8 +30,7 @@ struct Consistency {
     uint64_t arrival = 0;
     // The collections that had no shard keys when the server translated the request.
     std::span<const std::string> without_keys = {};
-    // Unless this is null, another thread sets it to end a read.
-    const std::atomic<bool>* cancelled = nullptr;
+    host::Client client = {};
 };
 
 struct Context {

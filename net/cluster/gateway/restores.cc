@@ -186,6 +186,39 @@ Status stage_collection(host::Host& host, const Defaults& defaults, const std::s
     return stage_and_finish(host, source, name, info, finish, stage, check);
 }
 
+// The file `moved.GROUP` tells a later start that the collection in the cluster is this one.
+Status move_collection(host::Host& host, const Defaults& defaults, const std::string& name,
+                       const Place& source, const base::Path& folder) {
+    const auto mark_of = [&folder](const Collection& collection) {
+        return folder / base::cat("moved.", collection.shards.front());
+    };
+    GRAPE_ASSIGN(const auto before, host.latest_catalogue(kUnavailableMs));
+    if (before->format < 5) return needs_upgrade();
+    const Collection* present = before->find_collection(name);
+    if (present != nullptr && base::exists(mark_of(*present))) return {};
+    const auto check = [&]() -> Status {
+        GRAPE_ASSIGN(const auto catalogue, host.latest_catalogue(kUnavailableMs));
+        if (catalogue->resolve(name).ok()) {
+            return Status::make_exists("the cluster has '", name,
+                                       "' already; delete it there or in ", folder,
+                                       ", and start again");
+        }
+        for (const auto& [key, task] : catalogue->tasks) {
+            const Collection* staged = catalogue->find_collection(staged_name(name, key));
+            if (staged == nullptr || task.node != host.view()->self ||
+                base::exists(mark_of(*staged)))
+                continue;
+            GRAPE_TRY(
+                base::File::open(mark_of(*staged), base::File::Mode::create, nullptr).status());
+        }
+        return base::sync_directory(folder, nullptr);
+    };
+    base::log(host.options().logger, base::LogLevel::info,
+              base::cat("moving '", name, "' into shards"));
+    GRAPE_TRY(check());
+    return stage_collection(host, defaults, name, source, check);
+}
+
 // A snapshot from before a split also has the points of the other half, which are left out. One
 // without any point of the shard is from another shard.
 Status keep_own_points(const Temporary& copy, const std::string& name, const Shard& shard,
@@ -224,18 +257,7 @@ Status take_over_database(host::Host& host, const Defaults& defaults) {
     };
     GRAPE_ASSIGN(const auto list, get_from(source, request::GetCollections{}));
     for (const std::string& name : list.names) {
-        const auto check = [&]() -> Status {
-            GRAPE_ASSIGN(const auto catalogue, host.latest_catalogue(kUnavailableMs));
-            if (catalogue->format < 5) return needs_upgrade();
-            if (!catalogue->resolve(name).ok()) return {};
-            return Status::make_exists("the cluster has '", name,
-                                       "' already; delete it there or in ", path,
-                                       ", and start again");
-        };
-        base::log(options.logger, base::LogLevel::info,
-                  base::cat("moving '", name, "' into shards"));
-        GRAPE_TRY(check());
-        GRAPE_TRY(stage_collection(host, defaults, name, source, check));
+        GRAPE_TRY(move_collection(host, defaults, name, source, path));
         GRAPE_TRY(old.place()(request::DeleteCollection{name}).status());
         GRAPE_TRY(old.database->sync());
     }

@@ -109,14 +109,25 @@ Result<Found> merge_shards(const Sharded& shards, QueryPoints request,
     return out;
 }
 
+// Returns whether a few small payloads from each shard cost less than more messages.
+bool fits_one_round(const Sharded& shards, const QueryPoints& request, uint32_t found_bytes) {
+    constexpr uint64_t kPointsMax = 20, kBytesMax = 8192, kShardsPerPointMax = 2;
+    if (request.with_vectors.kind != request::WithVectors::Kind::none || found_bytes == 0 ||
+        found_bytes > kBytesMax || request.limit + request.offset > kPointsMax ||
+        shards.count() > kShardsPerPointMax * request.limit)
+        return false;
+    const NodeId self = shards.context().host.view()->self;
+    for (size_t number = 0; number < shards.count(); ++number) {
+        if (replica_on(shards.shard(number).settled, self) == 0) return true;
+    }
+    return false;
+}
+
 // Reads payloads and vectors only for the final points. If one of them changes in between, it may
 // no longer match, so the shards then send all at once.
-Result<Found> scatter_to(const Sharded& shards, QueryPoints request,
-                         const request::SearchPart& part) {
+Result<Found> merge_in_two_rounds(const Sharded& shards, QueryPoints request,
+                                  const request::SearchPart& part) {
     request::GetPoints get = {"", {}, request.with_payload, request.with_vectors};
-    if (shards.count() == 1 || (get.with_payload.kind == request::WithPayload::Kind::none &&
-                                get.with_vectors.kind == request::WithVectors::Kind::none))
-        return merge_shards(shards, std::move(request), part);
     QueryPoints bare = request;
     bare.with_payload = {};
     bare.with_vectors = {};
@@ -132,6 +143,23 @@ Result<Found> scatter_to(const Sharded& shards, QueryPoints request,
         found.points[i].point.payload = std::move(whole.points[i].payload);
         found.points[i].point.vectors = std::move(whole.points[i].vectors);
     }
+    return found;
+}
+
+Result<Found> scatter_to(const Sharded& shards, QueryPoints request,
+                         const request::SearchPart& part) {
+    if (shards.count() == 1 || (request.with_payload.kind == request::WithPayload::Kind::none &&
+                                request.with_vectors.kind == request::WithVectors::Kind::none))
+        return merge_shards(shards, std::move(request), part);
+    std::atomic<uint32_t>& recent =
+        shards.context().host.found_bytes(shards.collection().shards[0]);
+    const auto merge = fits_one_round(shards, request, recent) ? merge_shards : merge_in_two_rounds;
+    GRAPE_ASSIGN(Found found, merge(shards, std::move(request), part));
+    uint64_t bytes = 1;
+    for (const ScoredPoint& each : found.points)
+        bytes += each.point.payload ? each.point.payload->size() : 0;
+    // A large result counts for a while, in case large and small ones take turns.
+    recent = static_cast<uint32_t>(std::clamp<uint64_t>(bytes, recent - recent / 8, UINT32_MAX));
     return found;
 }
 

@@ -204,7 +204,7 @@ Status Sharded::missing_group(Level level) const {
 // A read with Level::session needs no majority.
 std::vector<Outcome> Sharded::run(std::vector<Call> calls, Level level) const {
     return level == Level::session
-               ? context_.host.run(std::move(calls), context_.consistency.cancelled)
+               ? context_.host.run(std::move(calls), context_.consistency.client)
                : context_.run(std::move(calls));
 }
 
@@ -232,7 +232,8 @@ void Sharded::run_here(std::vector<Errand>& errands, Level level, bool is_check)
             return;
     }
     for (const auto& [errand, data] : own) {
-        errand->reply = data->read(errand->request, is_check, context_.consistency.cancelled);
+        errand->reply =
+            data->read(errand->request, is_check, context_.consistency.client.cancelled);
         const std::optional<uint64_t> index = data->visible_index();
         index && errand->reply ? note_seen(errand->group, level, *index) : errand->reply.reset();
     }

@@ -52,9 +52,11 @@ std::map<ReplicaId, Forget> own_replicas(const View& view, const AskToErase& wan
 }
 
 bool has_new_replica(const Catalogue& before, const Catalogue& after) {
-    return std::ranges::any_of(before.shards, [&after](const auto& each) {
-        const Shard* now = each.first == kMetadataGroup ? nullptr : after.find_shard(each.first);
-        return now != nullptr && now->epoch != each.second.epoch;
+    return std::ranges::any_of(after.shards, [&before](const auto& each) {
+        const auto& [group, now] = each;
+        const Shard* old = before.find_shard(group);
+        if (old == nullptr) return now.parent != 0 || now.fork_index != 0;  // a split has made it
+        return group != kMetadataGroup && now.epoch != old->epoch;
     });
 }
 

@@ -121,6 +121,11 @@ bool Half::is_close() const {
            (waiting_.size() <= 2 * kCloseChanges && waiting_bytes_ <= kCloseBytes);
 }
 
+bool Half::is_crowded() const {
+    const base::MutexLock lock(mutex_);
+    return waiting_bytes_ > bytes_max_ / 8;
+}
+
 base::Status Half::failure() const {
     const base::MutexLock lock(mutex_);
     return failure_;

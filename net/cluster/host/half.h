@@ -61,6 +61,8 @@ class Half {
     bool is_over() const { return state() >= State::complete; }
     // Returns whether so few changes wait that the old replica can be frozen.
     bool is_close() const;
+    // Returns whether so many wait that the copy should end soon.
+    bool is_crowded() const;
     base::Status failure() const;
 
     const GroupId child;  // of the split

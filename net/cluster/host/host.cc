@@ -24,6 +24,7 @@ namespace {
 constexpr uint64_t kInspectEveryMs = 1000;
 constexpr uint64_t kInspectionsPerExpiry = 15;
 constexpr uint64_t kAnnounceTimeoutMs = 1000, kAddNodeTimeoutMs = 10'000, kMoveNodeTimeoutMs = 2000;
+thread_local bool is_stepping = false;  // this thread runs Host::step()
 constexpr uint64_t kNewMs = 3'600'000;
 
 // A file that only takes up space, so that a node can start on a full disk and delete a collection.
@@ -69,6 +70,7 @@ void drop_writes_without_room(const base::Path& directory, Message& message) {
 struct Host::Caller {
     CallId first_call = 0;
     std::vector<Outcome> outcomes;
+    std::map<size_t, trace::Span> spans;  // by the number of the call
     size_t missing = 0;
     base::Condition done;
 };
@@ -183,13 +185,18 @@ Host::Host(Options options)
                     std::erase_if(messages, is_malformed_write);
                     for (Message& each : messages) {
                         drop_writes_without_room(options_.directory, each);
+                        spans_.note_received(each);
                         events_.put_quietly(Received{from, std::move(each)});
                     }
                     step_here();
                 }}),
       shards_(options_, network_, [this](Event event) {
           if (Call* call = std::get_if<Call>(&event)) call->id = ++last_call_;
-          if (!has_failed_) events_.put(std::move(event));
+          if (has_failed_) return;
+          if (is_stepping || !std::holds_alternative<Answered>(event))
+              return events_.put(std::move(event));
+          events_.put_quietly(std::move(event));
+          step_here();
       }) {
     options_.fail = [this, report = std::move(options_.fail)](const Status& failure) {
         if (!has_failed_.exchange(true)) report(failure);
@@ -283,8 +290,8 @@ Status Host::start() {
     GRAPE_TRY(shards_.open(stored));
     GRAPE_TRY(outlive_lost_nodes(stored));
     if (const Batch changes = follow_revival(stored); !changes.empty()) {
+        for (const ReplicaId each : changes.dropped) GRAPE_TRY(shards_.set_aside(each));
         GRAPE_TRY(log_->write({&changes, 1}));
-        for (const ReplicaId each : changes.dropped) shards_.drop(each);
     }
     shards_.follow(std::make_shared<const Catalogue>(stored.catalogue), stored.id);
     GRAPE_ASSIGN(const uint64_t seed, base::random_id());
@@ -337,10 +344,14 @@ Status Host::stop() {
     return shards_.stop();
 }
 
-std::vector<Outcome> Host::run(std::vector<Call> calls, const std::atomic<bool>* cancelled) {
+std::vector<Outcome> Host::run(std::vector<Call> calls, const Client& client) {
     Caller caller;
     caller.first_call = last_call_.fetch_add(calls.size()) + 1;
     caller.outcomes.resize(calls.size());
+    for (size_t i = 0; i < calls.size(); ++i) {
+        if (std::optional<trace::Span> span = spans_.begin(calls[i], client.span))
+            caller.spans.emplace(i, *std::move(span));
+    }
     {
         const base::MutexLock lock(mutex_);
         if (is_stopped_ || has_failed_)
@@ -353,9 +364,9 @@ std::vector<Outcome> Host::run(std::vector<Call> calls, const std::atomic<bool>*
     }
     step_here();
     const base::MutexLock lock(mutex_);
-    while (caller.missing != 0 && cancelled != nullptr && !*cancelled)
+    while (caller.missing != 0 && client.cancelled != nullptr && !*client.cancelled)
         caller.done.wait_for(mutex_, std::chrono::milliseconds(kTickMs));
-    for (size_t i = 0; caller.missing != 0 && cancelled != nullptr && i < calls.size(); ++i)
+    for (size_t i = 0; caller.missing != 0 && client.cancelled != nullptr && i < calls.size(); ++i)
         events_.put(Cancel{caller.first_call + i});
     while (caller.missing != 0) caller.done.wait(mutex_);
     return std::move(caller.outcomes);
@@ -365,6 +376,8 @@ void Host::end_call(Outcome outcome) {
     const auto found = callers_.extract(outcome.call);
     if (found.empty()) return;
     Caller& caller = *found.mapped();
+    if (auto span = caller.spans.extract(outcome.call - caller.first_call))
+        spans_.end(std::move(span.mapped()), outcome);
     caller.outcomes[outcome.call - caller.first_call] = std::move(outcome);
     if (--caller.missing == 0) caller.done.notify_one();
 }
@@ -406,10 +419,10 @@ Result<OwnTasks::Ticket> Host::begin_task(const std::string& collection, bool is
 }
 
 std::vector<Outcome> Host::run_and_confirm(std::vector<Call> calls, uint64_t timeout_ms,
-                                           const std::atomic<bool>* cancelled) {
+                                           const Client& client) {
     const uint64_t now = last_mark_;
     calls.push_back({0, kMetadataGroup, Level::linearizable, nullptr, timeout_ms, 0, view()->self});
-    std::vector<Outcome> outcomes = run(std::move(calls), cancelled);
+    std::vector<Outcome> outcomes = run(std::move(calls), client);
     const base::MutexLock lock(mutex_);
     if (outcomes.back().status.ok() && now > confirmed_mark_) confirmed_mark_ = now;
     return outcomes;
@@ -476,6 +489,7 @@ void Host::step_here() {
 void Host::step(bool ticks) {
     if (has_failed_) return;
     const uint64_t now_ms = monotonic_ms();
+    is_stepping = true;
     for (Event& each : events_.take()) node_->step(now_ms, std::move(each));
     if (ticks) {
         node_->step(now_ms, Tick{});
@@ -484,6 +498,7 @@ void Host::step(bool ticks) {
         if (now_ms >= next_inspection_ms_) inspect_shards(now_ms);
     }
     carry_out(node_->take_effects());
+    is_stepping = false;
 }
 
 void Host::carry_out(Effects effects) {
@@ -507,6 +522,7 @@ void Host::carry_out(Effects effects) {
     if (!effects.batch.empty()) batches_.put(std::move(effects.batch));
     for (auto& [to, message] : effects.messages) {
         const auto node = catalogue.nodes.find(to);
+        spans_.note_sent(message, node_->view().self);
         if (node != catalogue.nodes.end())
             network_.send(to, locator_.address_of(to, node->second), std::move(message));
     }

@@ -1,7 +1,7 @@
 // Host: runs a Node with real time, disks and connections. One thread at a time passes the events
 // to the node and hands its effects on, to the thread of the log, to the network and to the shards.
-// To save waking its own thread, a thread that brings a call or a message does this if no other one
-// is. Thread-safe, except that one thread calls start() and stop().
+// To save waking its own thread, a thread that brings a call, a message or the result of a read
+// does this if no other one is. Thread-safe, except that one thread calls start() and stop().
 #pragma once
 
 #include "core/base/path.h"
@@ -15,9 +15,16 @@
 #include "net/cluster/host/own_tasks.h"
 #include "net/cluster/host/shards.h"
 #include "net/cluster/host/write_gate.h"
+#include "net/cluster/link/spans.h"
 #include "net/cluster/revival.h"
 
 namespace grape::net::cluster::host {
+
+// The request for which calls run.
+struct Client {
+    const std::atomic<bool>* cancelled = nullptr;  // if another thread sets it, the reads end
+    trace::Context span = {};
+};
 
 class Host {
   public:
@@ -32,8 +39,8 @@ class Host {
     base::Status stop();
 
     // Runs the calls at the same time, and returns their outcomes in the same order. Sets their
-    // ids. If another thread sets `cancelled`, reads end with Code::cancelled.
-    std::vector<Outcome> run(std::vector<Call> calls, const std::atomic<bool>* cancelled = nullptr);
+    // ids.
+    std::vector<Outcome> run(std::vector<Call> calls, const Client& client = {});
     // Runs a command of the metadata group. The outcome has the status of the command. If it
     // succeeds, all nodes that can be reached have the new catalogue.
     Outcome change_catalogue(const Command& command, uint64_t timeout_ms);
@@ -44,7 +51,7 @@ class Host {
     // Like run(), with a last outcome for a call that makes all earlier marks current. That call
     // shares the messages of the others where it can.
     std::vector<Outcome> run_and_confirm(std::vector<Call> calls, uint64_t timeout_ms,
-                                         const std::atomic<bool>* cancelled = nullptr);
+                                         const Client& client = {});
     // Waits until this node has all earlier changes of the catalogue.
     base::Result<std::shared_ptr<const Catalogue>> latest_catalogue(uint64_t timeout_ms);
     // Returns null before the node is a member.
@@ -62,6 +69,9 @@ class Host {
     LargeWrites& large_writes() { return large_writes_; }
     // Counts the parts of searches that this node has sent to shards.
     std::atomic<uint64_t>& shard_searches() const { return shard_searches_; }
+    // The size of the payloads in a recent search of the collection with this first shard; 0: not
+    // known. Collections may share it.
+    std::atomic<uint32_t>& found_bytes(GroupId group) { return found_bytes_[group % 251]; }
     // Counts the attempts to copy a faulty replica of this node again.
     uint64_t renewals() const { return renewals_; }
     MemoryShares& memory() { return shards_.memory(); }
@@ -109,6 +119,7 @@ class Host {
     Mailbox<Batch> batches_;
     WriteGate write_gate_;
     OwnTasks own_tasks_;
+    link::Spans spans_{options_.exporter};
     link::Network network_;
     Shards shards_;
     Locator locator_{options_, network_, locator_hooks()};
@@ -123,6 +134,7 @@ class Host {
     std::atomic<uint64_t> last_mark_ = 0, confirmed_mark_ = 0;
     mutable std::atomic<uint64_t> shard_searches_ = 0;
     std::atomic<uint64_t> renewals_ = 0;
+    std::array<std::atomic<uint32_t>, 251> found_bytes_ = {};
     std::atomic_flag is_erasing_;
     std::atomic<bool> has_failed_ = false;
     base::Thread node_thread_, log_thread_;

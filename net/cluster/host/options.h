@@ -26,6 +26,7 @@ struct Options {
     uint64_t memory_bytes_max = 0;      // see memory_shares.h; 0: no limit
     NodeOptions node;
     base::Logger logger;
+    trace::Exporter* exporter = nullptr;  // may be null
     // Asked while the node waits for others at its first start.
     std::function<bool()> is_stopping;
     // Called if the node cannot go on, for example after a failed write. If it returns, the node

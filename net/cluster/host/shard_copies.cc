@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <thread>
 
+#include "core/base/check.h"
 #include "core/base/nomem.h"
 #include "core/base/system/process.h"
 #include "net/cluster/host/shards.h"
@@ -70,7 +71,9 @@ void Shards::follow_splits(const View& view) {
             return false;
         for (size_t side = 0; side < 2; ++side) {
             split.halves[side]->fail(Status::make_cancelled("the split has ended"));
-            if (catalogue.find_shard(split.keys[side].group) == nullptr) drop(split.keys[side].id);
+            const auto [group, id] = split.keys[side];
+            const Shard* half = catalogue.find_shard(group);
+            if (half == nullptr || !has(half->hosts, id)) drop(id);
         }
         return true;
     });
@@ -78,7 +81,14 @@ void Shards::follow_splits(const View& view) {
         if (shard.heir == 0 || shard.data_on(view.self) == 0) continue;
         const auto known = splits_.find(group);
         if (known != splits_.end() && !should_halve_again(known->second)) continue;
-        if (!catalogue.shards.at(shard.child).has_begun()) halve(view, group);
+        const Shard& child = catalogue.shards.at(shard.child);
+        // Each split that has begun collects the writes in memory.
+        const auto is_copying = [](const auto& each) {
+            return each.second.halves[1]->state() == Half::State::copying;
+        };
+        if (!child.has_begun() && !child.is_unwanted &&
+            std::ranges::count_if(splits_, is_copying) < kHalvingsMax)
+            halve(view, group);
     }
 }
 
@@ -122,6 +132,7 @@ void Shards::halve(const View& view, GroupId group) {
         const GroupId id = side == 0 ? parent.heir : parent.child;
         const Shard& shard = catalogue.shards.at(id);
         const ReplicaKey key = split.keys[side] = {id, shard.data_on(view.self)};
+        GRAPE_DCHECK(key.id != 0);
         lanes[side] = lane_of(key.id);
         const auto wake = [this, key, weak = std::weak_ptr(lanes[side])] {
             if (const LanePointer lane = weak.lock()) schedule_half(lane, key);
@@ -134,25 +145,34 @@ void Shards::halve(const View& view, GroupId group) {
     enqueue(source, [this, source, lanes, keys = split.keys, halves = split.halves] {
         const auto kept = source->is_dropped ? Status::make_closed("the replica was deleted")
                                              : source->data.begin_halves(halves);
-        const auto copy = [=, this] {
+        auto copy = [=, this, own = kept.ok() ? *kept : nullptr]() mutable {
             base::system::lower_thread_priority();
-            for (size_t side = 0; side < 2; ++side)
-                copy_half(source->data, **kept, halves[side], lanes[side], keys[side]);
+            copy_half(source->data, own, halves[0], lanes[0], keys[0]);
+            copy_half(source->data, std::move(own), halves[1], lanes[1], keys[1]);
         };
-        const Status runs = kept.ok() ? transport::run_on(halving_, copy) : kept.status();
+        const Status runs =
+            kept.ok() ? transport::run_on(halving_, std::move(copy)) : kept.status();
         if (!runs.ok()) halves[0]->fail(runs);
         if (!runs.ok()) halves[1]->fail(runs);
         return Status();
     });
 }
 
-void Shards::copy_half(const ShardData& source, const KeptCommit& kept,
+void Shards::copy_half(const ShardData& source, std::shared_ptr<const KeptCommit> kept,
                        const std::shared_ptr<Half>& half, const LanePointer& lane, ReplicaKey key) {
     const base::Path copy = scratch_path();
-    const Status made = base::catch_nomem([&] { return source.back_up(copy, &kept, half.get()); });
-    if (!made.ok()) return half->fail(made);
+    const Status made = base::catch_nomem([&] {
+        GRAPE_TRY(source.back_up(copy, kept.get(), half.get()));
+        kept.reset();
+        return lane->data.settle_copy(copy, *half, source.has_graphs());
+    });
+    if (!made.ok()) {
+        base::remove_tree(copy);
+        return half->fail(made);
+    }
     enqueue(lane, [this, half, lane, key, copy] {
-        if (!lane->is_dropped && half->advance(Half::State::catching_up)) {
+        if (lane->is_dropped) half->fail(Status::make_busy("an earlier half is being deleted"));
+        if (half->advance(Half::State::catching_up)) {
             lane->half = half;
             const Status placed = lane->data.replace(copy, scratch_path());
             placed.ok() ? schedule_half(lane, key) : half->fail(placed);

@@ -126,11 +126,10 @@ std::shared_ptr<const ShardData::Open> ShardData::current() const {
     return open_;
 }
 
-Status ShardData::open() {
-    if (current() != nullptr) return {};
-    engine::OpenOptions options = replica_options(directory_, node_.key);
+engine::OpenOptions ShardData::open_options(const base::Path& directory) const {
+    engine::OpenOptions options = replica_options(directory, node_.key);
     options.logger = node_.logger;
-    options.memory_bytes_max = memory_bytes_max_ = node_.memory->replica_bytes();
+    options.memory_bytes_max = node_.memory->replica_bytes();
     options.request_memory = &node_.memory->replies();
     constexpr uint64_t kDivisorMax = 10;
     options.sizes.shard_divisor = std::min(node_.shards, kDivisorMax);
@@ -138,6 +137,13 @@ Status ShardData::open() {
     options.sizes.automatic_reads_min /= options.sizes.shard_divisor;
     options.sizes.is_random_part = node_.is_random_part;
     options.allows_payload_files = [this] { return node_.format() >= 5; };
+    return options;
+}
+
+Status ShardData::open() {
+    if (current() != nullptr) return {};
+    engine::OpenOptions options = open_options(directory_);
+    memory_bytes_max_ = options.memory_bytes_max;
     options.propose_index = [this](const request::CreateFieldIndex& index) {
         const std::shared_ptr<const Open> open = current();
         if (open == nullptr) return;
@@ -283,6 +289,26 @@ Result<uint64_t> ShardData::check_copy(const base::Path& directory) const {
     GRAPE_ASSIGN(const uint64_t index, copy->last_commit());
     GRAPE_TRY(copy->close());
     return index;
+}
+
+Status ShardData::settle_copy(const base::Path& directory, const Half& half,
+                              bool has_graphs) const {
+    struct Hurry final : index::Interrupt {
+        std::function<bool()> is_needed;
+        Status check() override { return is_needed() ? Status::make_cancelled() : Status(); }
+    } hurry;
+    hurry.is_needed = [&] { return is_stopping_ || half.is_over() || half.is_crowded(); };
+    engine::OpenOptions options = open_options(directory);
+    options.create_if_missing = options.background = false;
+    if (!has_graphs) options.sizes.graph_vectors_min = UINT32_MAX;  // the user may want none
+    GRAPE_ASSIGN(std::unique_ptr<engine::Database> copy, engine::Database::open(options));
+    const request::Request optimize = {
+        .body = request::Optimize{}, .write = {}, .is_internal = true};
+    static_cast<void>(copy->execute(optimize, nullptr, &hurry));  // the half can do that later
+    GRAPE_TRY(copy->close());
+    options.warm_up = !hurry.is_needed();
+    GRAPE_ASSIGN(copy, engine::Database::open(options));
+    return copy->close();
 }
 
 // After a crash between the two moves, the replica has no data and fetches it again.
@@ -460,6 +486,13 @@ void ShardData::interrupt() const {
     is_stopping_ = true;
     const std::shared_ptr<const Open> open = current();
     if (open != nullptr && is_erasing_) open->database->stop_reads();
+}
+
+bool ShardData::has_graphs() const {
+    const std::shared_ptr<const Open> open = current();
+    if (open == nullptr) return false;
+    const auto info = run_internal(*open->database, request::GetCollection{open->collection});
+    return info.ok() && info->indexed_vectors != 0;
 }
 
 std::optional<engine::Health> ShardData::health() const {

@@ -79,6 +79,10 @@ class ShardData {
     base::Status repeat(const Half& half, const Half::Change& change);
     // Checks a copy of another replica, which nothing else uses. Returns its last applied index.
     base::Result<uint64_t> check_copy(const base::Path& directory) const;
+    // Compacts the copy for a half, builds its graphs and loads its files, unless that takes too
+    // long. Its first requests would otherwise compete with this work.
+    base::Status settle_copy(const base::Path& directory, const Half& half, bool has_graphs) const;
+    bool has_graphs() const;
     // Moves such a copy into the place of the database.
     base::Status replace(const base::Path& copy, const base::Path& trash);
 
@@ -125,6 +129,7 @@ class ShardData {
     };
 
     std::shared_ptr<const Open> current() const;
+    engine::OpenOptions open_options(const base::Path& directory) const;
     base::Status publish(std::shared_ptr<engine::Database> database);
     std::optional<Measurement> measure_now() const;
     base::Result<raft::Data> run(const raft::Entry& entry);

@@ -18,7 +18,7 @@ using base::Status;
 namespace {
 
 constexpr size_t kJobsMax = 1'000'000, kWaitingReadsMax = 1024;
-constexpr uint32_t kFetchesMax = 4, kHalvingsMax = 2, kRandomPartsMin = 4;
+constexpr uint32_t kFetchesMax = 4, kRandomPartsMin = 4;
 constexpr uint64_t kExpiryTimeoutMs = 10'000;
 constexpr uint64_t kRetryMsMin = 1000, kRetryDoublingsMax = 5;
 // An entry may end the process, for example if the kernel kills it for lack of memory.
@@ -368,6 +368,18 @@ void Shards::drop(ReplicaId replica) {
         lanes_.erase(replica);
         return removed;
     });
+}
+
+Status Shards::set_aside(ReplicaId replica) {
+    const LanePointer lane = find_lane(replica);
+    if (lane == nullptr) return {};
+    GRAPE_TRY(lane->data.close());
+    GRAPE_TRY(base::make_directory(options_.directory / "unused", nullptr));
+    const Status moved = base::rename_directory(options_.directory / cat("shards/", replica),
+                                                options_.directory / cat("unused/", replica));
+    if (moved.code() != base::Code::not_found) GRAPE_TRY(moved);
+    drop(replica);
+    return base::sync_directory(options_.directory / "unused", nullptr);
 }
 
 void Shards::inspect(ReplicaKey key, bool looks_for_expired) {

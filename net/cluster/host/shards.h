@@ -35,6 +35,8 @@ class Shards {
     Halved halves_of(ReplicaKey parent) const;
     // Deletes the data. No further jobs may follow for this replica.
     void drop(ReplicaId replica);
+    // Before the node runs: moves the data to the folder `unused`, and forgets the replica.
+    base::Status set_aside(ReplicaId replica);
     // Reports the measurement if it may have changed, and the command for expired points.
     void inspect(ReplicaKey key, bool looks_for_expired);
     // Repeats the failed jobs whose pause is over. Must be called regularly.
@@ -60,6 +62,8 @@ class Shards {
     MemoryShares& memory() { return memory_; }
 
   private:
+    static constexpr uint32_t kHalvingsMax = 2;
+
     // Runs the work for one replica in order, and on one thread at a time.
     struct Lane {
         Lane(base::Path directory, Surroundings node)
@@ -116,7 +120,7 @@ class Shards {
     void delete_old_forks(const View& view);
     bool should_halve_again(Split& split) const;
     void halve(const View& view, GroupId group);
-    void copy_half(const ShardData& source, const KeptCommit& kept,
+    void copy_half(const ShardData& source, std::shared_ptr<const KeptCommit> kept,
                    const std::shared_ptr<Half>& half, const LanePointer& lane, ReplicaKey key);
     void schedule_half(const LanePointer& lane, ReplicaKey key);
     base::Status continue_half(const LanePointer& lane, ReplicaKey key);

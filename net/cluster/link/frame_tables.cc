@@ -85,7 +85,8 @@ class TableWriter {
         return peer::CreateMessage(
             out_, 0,
             peer::CreateAttempt(out_, in.group, in.call, level, in.index, write(in.request),
-                                in.detour.origin, in.detour.target));
+                                in.detour.origin, in.detour.target, in.span.trace_high,
+                                in.span.trace_low, in.span.span_id));
     }
 
     Offset<peer::Message> wrap(const Answer& in) {
@@ -126,12 +127,14 @@ class TableReader {
             out.emplace_back(read(*group));
         } else if (const peer::Attempt* attempt = in.attempt()) {
             is_valid_ &= attempt->level() <= static_cast<uint8_t>(Level::cancelled);
-            out.emplace_back(Attempt{attempt->group(),
-                                     attempt->call(),
-                                     Level{attempt->level()},
-                                     attempt->index(),
-                                     read(attempt->request()),
-                                     {attempt->origin(), attempt->target()}});
+            out.emplace_back(
+                Attempt{attempt->group(),
+                        attempt->call(),
+                        Level{attempt->level()},
+                        attempt->index(),
+                        read(attempt->request()),
+                        {attempt->origin(), attempt->target()},
+                        {attempt->trace_high(), attempt->trace_low(), attempt->span_id(), true}});
         } else if (const peer::Answer* answer = in.answer()) {
             is_valid_ &= answer->kind() <= static_cast<uint8_t>(Answer::Kind::logged);
             out.emplace_back(Answer{answer->group(),

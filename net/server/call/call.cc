@@ -449,11 +449,12 @@ Result<reply::Reply> Call::execute(request::Request&& request) {
 }
 
 Result<reply::Reply> Call::execute_as_is(const request::Request& request, ClusterHeaders& headers) {
+    headers.cancelled = outlives_client(request) ? nullptr : &exchange_->cancelled();
     if (services_.cluster != nullptr) return services_.cluster->execute(request, headers);
     if (place_ == Place::worker) {
         ClientLeft left(*exchange_);
         return services_.database->execute(
-            request, outlives_client(request) ? nullptr : &exchange_->cancelled(),
+            request, headers.cancelled,
             stops_maintenance_ && engine::is_long_maintenance(request) ? &left : nullptr);
     }
     Result<reply::Reply> reply = services_.database->try_short_read(request, ShortReads::budget_us);

@@ -18,11 +18,12 @@ namespace grape::net::server::call {
 // its steps have taken from the catalogue.
 struct ClusterHeaders {
     std::string consistency, acknowledge, session;
-    bool is_monitoring = false;                  // the request must wait for no other node
-    uint64_t arrival = 0;                        // a mark of the node; 0: none yet
-    std::vector<std::string> without_keys = {};  // for which shard_keys() has returned null
-    base::Status unconfirmed = {};               // why shard_keys() has no current catalogue
-    trace::Context span = {};                    // of the request; not valid without traces
+    bool is_monitoring = false;                    // the request must wait for no other node
+    uint64_t arrival = 0;                          // a mark of the node; 0: none yet
+    std::vector<std::string> without_keys = {};    // for which shard_keys() has returned null
+    base::Status unconfirmed = {};                 // why shard_keys() has no current catalogue
+    trace::Context span = {};                      // of the request; not valid without traces
+    const std::atomic<bool>* cancelled = nullptr;  // unless null, it ends a read
 
     // Must be called before each request of a stream.
     void begin_request() {

@@ -161,6 +161,7 @@ class ClusterNode final : public call::Cluster {
         consistency.arrival = arrival_of(headers);
         consistency.is_local = headers.is_monitoring;
         consistency.without_keys = headers.without_keys;
+        consistency.client = {engine::is_read(request) ? headers.cancelled : nullptr, headers.span};
         Result<reply::Reply> reply =
             net::cluster::gateway::execute(host_, defaults_, request, consistency);
         // A name may mean another vector now.
@@ -332,7 +333,7 @@ class ClusterNode final : public call::Cluster {
 
 Result<std::unique_ptr<call::Cluster>> open(const settings::Settings& settings,
                                             const settings::Program& program,
-                                            const report::Log& log, trace::Exporter*) {
+                                            const report::Log& log, trace::Exporter* exporter) {
     if (settings.bootstrap.empty() && settings.join.empty() &&
         !Host::is_node_directory(settings.storage_path)) {
         if (settings.cluster_token.empty()) return std::unique_ptr<call::Cluster>();
@@ -351,6 +352,7 @@ Result<std::unique_ptr<call::Cluster>> open(const settings::Settings& settings,
                                     " characters");
     }
     net::cluster::host::Options options = options_of(settings, program, log);
+    options.exporter = exporter;
     for (std::string_view rest = settings.lost_nodes; !rest.empty();) {
         uint64_t id = 0;
         if (!read_number(base::take_until(',', rest), id) || id == 0)
