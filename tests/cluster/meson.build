@@ -11,6 +11,7 @@ cluster_tests = {
   'nodes': files('nodes_test.py'),
   'old': files('old_clusters_test.py'),
   'operators': files('operators_test.py'),
+  'overload': files('overload_test.py'),
   'page': files('page_test.py'),
   'paging': files('paging_test.py'),
   'peers': files('peers_test.py'),

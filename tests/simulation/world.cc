@@ -330,6 +330,7 @@ void World::start_job(Machine& machine, Job job) {
         return on(machine, time_ms,
                   [this, &machine, job = std::move(job)] { run_job(machine, job); });
     machine.unapplied.push_back(std::move(job));
+    if (weather.apply_ms.contains(machine.disk.id)) time_ms += weather.apply_ms[machine.disk.id];
     machine.applier_free_ms = std::max(machine.applier_free_ms, time_ms);
     on(machine, machine.applier_free_ms, [this, &machine] {
         const Job oldest = std::move(machine.unapplied.front());

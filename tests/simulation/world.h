@@ -19,6 +19,7 @@ struct Weather {
     std::set<std::pair<NodeId, NodeId>> cut_links;  // from, to
     std::set<NodeId> uninformed;                    // they get no messages of the metadata group
     std::map<NodeId, uint64_t> disk_ms_max;         // of slow disks
+    std::map<NodeId, uint64_t> apply_ms;            // of hanging databases
     uint64_t fetch_ms_min = 0;                      // a copy is this old when it arrives
 };
 

@@ -303,6 +303,7 @@ void Shards::fetch(const LanePointer& lane, ReplicaKey key, uint64_t cluster_id,
         if (index.ok()) {
             lane->copy = copy;
             lane->copy_index = *index;
+            if (lane->resume_ms) lane->resume_ms = 0;  // the failed job installs the copy
         }
     }
     const std::string kept = cat("; ", kept_bytes >> 10, " KiB were left from an earlier attempt");

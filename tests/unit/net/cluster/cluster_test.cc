@@ -523,5 +523,15 @@ TEST(World, AppliesEntriesInOrderAfterAnExtendedPause) {
     }
 }
 
+TEST(Leaders, hand_over_while_their_database_hangs) {
+    Cluster cluster(1, 3, 1, small_logs());
+    const NodeId first = node_of(cluster.leader()->id());
+    cluster.weather.apply_ms[first] = 600'000;
+    cluster.use(first % 3 + 1);
+    cluster.run_for(9000);
+    ASSERT_NE(cluster.leader(), nullptr);
+    EXPECT_NE(node_of(cluster.leader()->id()), first);
+}
+
 }  // namespace
 }  // namespace grape::net::cluster
