@@ -6,7 +6,6 @@
 
 #include "net/cluster/codec.h"
 #include "net/cluster/placement.h"
-#include "net/cluster/tasks.h"
 
 namespace grape::net::cluster {
 

@@ -6,6 +6,7 @@
 
 #include "net/cluster/catalogue.h"
 #include "net/cluster/codec.h"
+#include "net/cluster/tasks.h"
 
 namespace grape::net::cluster {
 
@@ -127,25 +128,6 @@ struct AdvanceKey {
 struct KeyedCommand {
     uint64_t key = 0;  // the checksum of a client's idempotency key
     std::string command;
-};
-
-// Adds or replaces a task.
-struct SetTask {
-    uint64_t key = 0;
-    Task task;
-};
-
-// Also deletes its staged collection. Does nothing if the task has ended.
-struct EndTask {
-    uint64_t key = 0;
-};
-
-// Ends a task, and puts its staged collection in the place of a collection, or of one shard.
-struct FinishRestore {
-    uint64_t key = 0;
-    std::vector<std::string> aliases;  // are added unless their names are taken
-    GroupId shard = 0;                 // 0: the whole collection, which need not exist
-    uint64_t splits = 0;               // of that shard when the restore began
 };
 
 // Adds an arbiter, or with the node 0 removes it. Checks the epoch like PlaceShard.

@@ -49,7 +49,8 @@ def survivors_go_on_without_a_lost_majority(folder):
         cluster.start_all([1, 2])
         wait_until_ready(cluster)
         statement = pathlib.Path(folder, "node1/db/recovery.txt").read_text()
-        assert "shard 1 of 'gone' is lost" in statement and "shard 1 of 'part' may lack the writes after 20" in statement
+        assert "shard 1 of 'gone' is lost" in statement
+        assert "shard 1 of 'part' may lack the writes after 20" in statement
         assert "shard 1 of 'whole'" not in statement and "collections, aliases" in statement
         assert peers(cluster[2]).keys() == {1, 2}
         assert cluster.ids("whole") == cluster.ids("part") == set(range(50))

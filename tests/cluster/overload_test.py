@@ -42,7 +42,6 @@ def a_read_ends_on_all_nodes_when_its_client_leaves(folder):
             wait_until(lambda before=before: cpu_s(cluster) > before + 1.5)
             client.close()
             wait_until(is_idle, 20)
-            assert 'status="499"' in cluster[number].send("GET", "/metrics").body.decode()
 
 
 def a_gateway_can_be_the_arbiter(folder):

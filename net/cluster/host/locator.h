@@ -3,7 +3,7 @@
 //
 // A member names its address in each connection. Others use a new one when the member answers there
 // and no longer at the old one, so a second process with a copy of its directory changes nothing.
-// A node without a majority also asks the addresses in its settings who is there.
+// A node without a majority also looks for members at the addresses in its settings.
 // Thread-safe, except that one thread calls start() and stop().
 #pragma once
 

@@ -147,8 +147,17 @@ void Shards::halve(const View& view, GroupId group) {
                                              : source->data.begin_halves(halves);
         auto copy = [=, this, own = kept.ok() ? *kept : nullptr]() mutable {
             base::system::lower_thread_priority();
-            copy_half(source->data, own, halves[0], lanes[0], keys[0]);
-            copy_half(source->data, std::move(own), halves[1], lanes[1], keys[1]);
+            const std::array copies = {scratch_path(), scratch_path()};
+            for (size_t side = 0; side < 2; ++side) {
+                const Status made = base::catch_nomem([&] {
+                    return source->data.back_up(copies[side], own.get(), halves[side].get());
+                });
+                if (!made.ok()) halves[side]->fail(made);
+            }
+            own.reset();  // the source cannot delete old data while it is kept
+            for (size_t side = 0; side < 2; ++side)
+                place_half(copies[side], source->data.has_graphs(), halves[side], lanes[side],
+                           keys[side]);
         };
         const Status runs =
             kept.ok() ? transport::run_on(halving_, std::move(copy)) : kept.status();
@@ -158,18 +167,13 @@ void Shards::halve(const View& view, GroupId group) {
     });
 }
 
-void Shards::copy_half(const ShardData& source, std::shared_ptr<const KeptCommit> kept,
-                       const std::shared_ptr<Half>& half, const LanePointer& lane, ReplicaKey key) {
-    const base::Path copy = scratch_path();
-    const Status made = base::catch_nomem([&] {
-        GRAPE_TRY(source.back_up(copy, kept.get(), half.get()));
-        kept.reset();
-        return lane->data.settle_copy(copy, *half, source.has_graphs());
+void Shards::place_half(const base::Path& copy, bool has_graphs, const std::shared_ptr<Half>& half,
+                        const LanePointer& lane, ReplicaKey key) {
+    const Status settled = base::catch_nomem([&] {
+        return half->is_over() ? Status() : lane->data.settle_copy(copy, *half, has_graphs);
     });
-    if (!made.ok()) {
-        base::remove_tree(copy);
-        return half->fail(made);
-    }
+    if (!settled.ok()) half->fail(settled);
+    if (half->is_over()) return base::remove_tree(copy);
     enqueue(lane, [this, half, lane, key, copy] {
         if (lane->is_dropped) half->fail(Status::make_busy("an earlier half is being deleted"));
         if (half->advance(Half::State::catching_up)) {

@@ -120,8 +120,8 @@ class Shards {
     void delete_old_forks(const View& view);
     bool should_halve_again(Split& split) const;
     void halve(const View& view, GroupId group);
-    void copy_half(const ShardData& source, std::shared_ptr<const KeptCommit> kept,
-                   const std::shared_ptr<Half>& half, const LanePointer& lane, ReplicaKey key);
+    void place_half(const base::Path& copy, bool has_graphs, const std::shared_ptr<Half>& half,
+                    const LanePointer& lane, ReplicaKey key);
     void schedule_half(const LanePointer& lane, ReplicaKey key);
     base::Status continue_half(const LanePointer& lane, ReplicaKey key);
     bool take_half(const LanePointer& lane, const Job& job);
