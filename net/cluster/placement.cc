@@ -91,7 +91,7 @@ GroupId add_child(Catalogue& catalogue, GroupId group, uint32_t first_slot, uint
     const GroupId id = ++catalogue.last_serial;
     for (const NodeId node : nodes_of(parent.wanted))
         child.wanted.push_back(catalogue.new_replica(node));
-    std::ranges::rotate(child.wanted, child.wanted.begin() + turn);
+    std::rotate(child.wanted.begin(), child.wanted.begin() + turn, child.wanted.end());
     if (parent.arbiter != 0) child.arbiter = catalogue.new_replica(node_of(parent.arbiter));
     child.settled = child.wanted;
     child.hosts = child.founders = child.with_arbiter(child.wanted);
