@@ -321,13 +321,17 @@ bool Replica::is_stored_by_all(uint64_t index) const {
 }
 
 void Replica::cancel_read(CallId call) {
+    constexpr size_t kCancelledMax = 64;
+    if (cancelled_.size() == kCancelledMax) cancelled_.erase(cancelled_.begin());
+    cancelled_.push_back(call);
     std::erase_if(reads_, [call](const Waiting& each) { return each.attempt.call == call; });
     if (running_reads_.contains(call))
         out_.jobs.push_back({.kind = Job::Kind::cancel, .replica = key(), .call = call});
 }
 
 void Replica::start_read(NodeId from, const Attempt& attempt) {
-    if (running_reads_.contains(attempt.call)) return;
+    if (running_reads_.contains(attempt.call) || std::ranges::count(cancelled_, attempt.call) != 0)
+        return;
     Waiting read = {from, attempt, 0, 0, now_ms() + kReadWaitMs};
     const uint64_t needed = std::max({attempt.level == Level::session ? attempt.index : 0,
                                       group_.log().snapshot().index, kSeedIndex});

@@ -153,6 +153,7 @@ class Replica {
     uint32_t failed_pacings_ = 0;  // after which the log had to be compacted all the same
     std::list<Waiting> writes_, reads_;
     std::map<CallId, std::pair<NodeId, uint64_t>> running_reads_;  // the caller, the index
+    std::vector<CallId> cancelled_;  // the last ones; a large attempt can arrive after its end
     Measurement measured_;
 };
 

@@ -28,7 +28,7 @@ def use_everywhere(cluster, name):
         for other in cluster.nodes.values():
             assert other.send("GET", own).result["points_count"] == 9
             assert all(len(other.send("POST", f"{own}/points/query", each).result["points"]) == 9 for each in SEARCHES)
-            assert other.send("POST", f"{own}/points/payload", {"points": [99], "payload": {"n": 1}}).status == 404
+            assert other.send("POST", f"{own}/points/payload?wait=true", {"points": [99], "payload": {}}).status == 404
             assert other.send("PUT", own, {"vectors": {}}).status == 409
 
 

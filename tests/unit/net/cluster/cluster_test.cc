@@ -523,7 +523,21 @@ TEST(World, AppliesEntriesInOrderAfterAnExtendedPause) {
     }
 }
 
-TEST(Leaders, hand_over_while_their_database_hangs) {
+TEST(Calls, DoNotRunIfTheirEndHasOvertakenThem) {
+    Cluster cluster(1, 3, 1, small_logs());
+    std::set<CallId> answered;
+    cluster.observer = [&answered](NodeId, NodeId, const Message& message) {
+        if (const auto* answer = std::get_if<Answer>(&message)) answered.insert(answer->call);
+    };
+    cluster.tell(1, Received{2, Attempt{cluster.group, 7, Level::cancelled}});
+    for (const CallId call : {7U, 8U})
+        cluster.tell(1,
+                     Received{2, Attempt{cluster.group, call, Level::eventual, 0, text("read")}});
+    cluster.run_for(1000);
+    EXPECT_EQ(answered, std::set<CallId>{8});
+}
+
+TEST(Calls, GetAnotherLeaderWhileItsDatabaseHangs) {
     Cluster cluster(1, 3, 1, small_logs());
     const NodeId first = node_of(cluster.leader()->id());
     cluster.weather.apply_ms[first] = 600'000;
