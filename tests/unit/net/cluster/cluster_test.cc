@@ -164,7 +164,7 @@ int follow_for(int ticks, raft::Network& network, const Shard& plan) {
     for (int tick = 0; tick < ticks && network[1].is_leader(); ++tick) {
         network.run(kTickMs);
         if (network[1].can_append()) network[1].append(1, nullptr);
-        follow_plan(network[1], plan);
+        follow_plan(network[1], plan, true);
         refusals += network[1].can_append() ? 0 : 1;
     }
     return refusals;
