@@ -74,7 +74,7 @@ void remove_one(raft::Group& group, const Configuration& next, const Shard& plan
 
 }  // namespace
 
-bool follow_plan(raft::Group& group, const Shard& plan, bool new_voters_have_data) {
+bool follow_plan(raft::Group& group, const Shard& plan, bool wanted_have_data) {
     if (!group.can_change()) return false;
     Configuration next = group.log().configuration();
     // An earlier leader may have known a newer plan.
@@ -86,7 +86,7 @@ bool follow_plan(raft::Group& group, const Shard& plan, bool new_voters_have_dat
         group.change(std::move(next));
     } else if (!std::ranges::all_of(voters, is_voter)) {
         promote_one(group, std::move(next), voters);
-    } else if (!new_voters_have_data) {
+    } else if (!wanted_have_data) {
         return false;
     } else if (next.voters() > voters.size()) {
         remove_one(group, next, plan);

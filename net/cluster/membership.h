@@ -10,7 +10,7 @@
 namespace grape::net::cluster {
 
 // Makes the next step if this replica is the leader. Returns true if the plan is reached and
-// committed. Old voters stay until the new ones have their data, which an arbiter first lacks.
-bool follow_plan(raft::Group& group, const Shard& plan, bool new_voters_have_data);
+// committed. Old voters stay until the wanted ones have their data, which an arbiter first lacks.
+bool follow_plan(raft::Group& group, const Shard& plan, bool wanted_have_data);
 
 }  // namespace grape::net::cluster

@@ -285,13 +285,17 @@ bool Node::should_hand_over(GroupId group, const Replica& leader) const {
            (leader.stuck_ms() >= kHangingMs && view_.ahead_of(group, leader.report().applied) != 0);
 }
 
-bool Node::new_voters_have_data(GroupId group) const {
+// An old voter can lack its data too, for example after a split. If it has not reported, it counts
+// only together with another one.
+bool Node::wanted_have_data(GroupId group) const {
     const Shard& shard = view_.catalogue->shards.at(group);
-    return group == kMetadataGroup || std::ranges::all_of(shard.wanted, [&](ReplicaId each) {
-               const ReplicaReport* report = view_.report_of(group, each);
-               return std::ranges::count(shard.settled, each) != 0 ||
-                      (report != nullptr && report->applied != 0);
-           });
+    bool has_any = false;
+    for (const ReplicaId each : shard.wanted) {
+        const ReplicaReport* report = view_.report_of(group, each);
+        if (report == nullptr ? !has(shard.settled, each) : report->applied == 0) return false;
+        has_any |= report != nullptr;
+    }
+    return has_any;
 }
 
 void Node::tick_replica(GroupId group, const Replica& ticked) {
@@ -307,7 +311,8 @@ void Node::tick_replica(GroupId group, const Replica& ticked) {
             replica.group().hand_over(successors);
         }
         is_settled =
-            shard.is_moving && follow_plan(replica.group(), shard, new_voters_have_data(group));
+            shard.is_moving &&
+            follow_plan(replica.group(), shard, group == kMetadataGroup || wanted_have_data(group));
     });
     has_news_ |= shard.parent != 0;
     if (is_settled && view_.now_ms >= settle_proposed_ms_[group] + kProposalTimeoutMs) {

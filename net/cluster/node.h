@@ -76,7 +76,7 @@ class Node {
     bool is_time_for_sleepers();
     void check_data(GroupId group, Replica& replica) const;
     bool should_hand_over(GroupId group, const Replica& leader) const;
-    bool new_voters_have_data(GroupId group) const;
+    bool wanted_have_data(GroupId group) const;
     bool start_election(GroupId group, bool& has_reported);
     void hurry_splits();
     bool leads_splits() const;

@@ -220,7 +220,7 @@ Status run(Catalogue& catalogue, const SplitShard& command) {
     if (command.group == kMetadataGroup || catalogue.find_shard(command.group) == nullptr)
         return Status::make_not_found("shard_id: there is no such shard");
     Shard& parent = catalogue.shards[command.group];
-    if (parent.is_moving || parent.is_splitting())
+    if (parent.is_moving || parent.is_splitting() || is_staged(parent.collection))
         return Status::make_conflict(
             "shard_id: the shard is moving or splitting; wait or abort that");
     const uint32_t slots = catalogue.end_slot(parent) - parent.first_slot;
