@@ -85,7 +85,7 @@ def a_minority_does_not_accept_a_token_that_may_be_revoked(folder):
         cluster[1].fill()
         wait_until(lambda: cluster[1].send("POST", "/collections/c/points/count", {}, headers).status == 200)
         cluster.kill(2)
-        assert cluster[1].send("POST", "/collections/c/points/count", {}, headers).status == 401
+        assert cluster[1].send("POST", "/collections/c/points/count", {}, headers).status == 503
 
 
 def a_session_reads_its_own_writes(folder):
@@ -275,7 +275,7 @@ def wrong_starts_are_refused(folder):
         assert server.send("GET", "/cluster").result == {"status": "disabled"}
         assert server.send("DELETE", "/cluster/peer/1").status == server.send("POST", "/cluster/recover").status == 405
     assert "but not join one" in error_of("db", "--join", "127.0.0.1")
-    assert "not the directory of a node" in error_of(".", "--bootstrap", "127.0.0.1")
+    assert "not the directory of a node" in error_of("db/store", "--bootstrap", "127.0.0.1")
     assert "cluster.token" in error_of("new", "--join", "127.0.0.1", token="short")
     assert "use --join" in error_of("empty")
     assert "not allowed with" in error_of("new", "--join", "a", "--bootstrap", "b")
