@@ -378,6 +378,7 @@ const Command kServe = {
                     "bootstrap", "LIST",
                     "found a cluster with the nodes at these addresses, separated by commas"),
                 text_option("join", "ADDRESS", "join the cluster of the node at this address"),
+                text_option("lost-nodes", "IDS", "recover a cluster that has lost these nodes"),
                 number_option("peer-port", "port for other nodes (default: 6335)"),
                 text_option("uri", "URL", "as in Qdrant: the URL of this node in a cluster"),
                 {.name = "snapshot",
