@@ -77,7 +77,8 @@ bool has_key(const Catalogue& catalogue, const Collection& collection, const std
                                [&](GroupId each) { return catalogue.shards.at(each).key == key; });
 }
 
-// Plans a shard on the nodes of its parent. `turn` chooses the one that first leads it.
+// Plans a shard on the nodes of its parent. `turn` is the position of the preferred first leader
+// among the replicas of the parent.
 GroupId add_child(Catalogue& catalogue, GroupId group, uint32_t first_slot, uint64_t number,
                   ptrdiff_t turn) {
     const Shard& parent = catalogue.shards.at(group);

@@ -47,7 +47,7 @@ class Locator {
     Mailbox<bool> closing_;
     base::Thread thread_;
     mutable base::Mutex mutex_;
-    // By node: the address in the catalogue, and the one that replaces it.
+    // Maps each node that has moved to its address in the catalogue and its new address.
     std::map<NodeId, std::pair<std::string, std::string>> found_ GRAPE_GUARDED_BY(mutex_);
 };
 
