@@ -133,7 +133,7 @@ inline std::string name_in_shards(const std::string& name) {
     return is_staged(name) ? name.substr(name.find('/', 1) + 1) : name;
 }
 
-// Work of a node that another one must finish or undo if it fails (gateway/janitor.h): a restore
+// Work of a node that another one must finish or undo if it fails (repair/clean_up.h): a restore
 // into a staged collection, or upserts that may move points between regions.
 struct Task {
     NodeId node = 0;

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <thread>
 
-#include "core/base/check.h"
 #include "core/base/nomem.h"
 #include "core/base/random.h"
 #include "net/cluster/gateway/reads.h"
 #include "net/cluster/gateway/writes.h"
+#include "net/cluster/repair/one_copy.h"
 
 namespace grape::net::cluster::gateway {
 
@@ -15,6 +15,9 @@ using base::Code;
 using base::Result;
 using base::Status;
 using payload::PointId;
+using repair::Located;
+using repair::Targets;
+using repair::Versions;
 
 namespace {
 
@@ -26,16 +29,7 @@ Status cannot_move(const PointId* id, std::string_view what) {
                                     " to another shard; upsert the whole point instead");
 }
 
-// Writers that each keep their own copy would otherwise prevent each other's deletions
-// indefinitely.
-void pause_randomly(int round) {
-    constexpr int kDoublingsMax = 8;
-    const uint64_t range_us = uint64_t{2000} << std::min(round, kDoublingsMax);
-    const Result<uint64_t> random = base::random_id();
-    std::this_thread::sleep_for(std::chrono::microseconds(random.ok() ? *random % range_us : 0));
-}
-
-class RegionWriter {
+class RegionWriter final : public repair::RegionSteps {
   public:
     RegionWriter(const Sharded& shards, std::optional<reply::WriteReply>& sum)
         : shards_(shards), sum_(sum) {}
@@ -45,44 +39,40 @@ class RegionWriter {
     Status write(const request::DeleteVectorName& deletion);
     template <typename Other>
     Status write(const Other& other);
-    // Keeps the copies that reads by id return. Returns the number of points that had several.
-    Result<uint64_t> repair(const std::vector<PointId>& ids, uint64_t task);
+
+    Result<Located> look_for(const std::vector<PointId>& ids) override;
+    Status touch(const Targets& copies) override;
+    Status erase(const Located& copies) override;
+    Result<std::shared_ptr<const Catalogue>> latest_catalogue() override {
+        return shards_->context().host.latest_catalogue(kUnavailableMs);
+    }
+    bool begin_round(int round) override;
 
   private:
-    // The version of a point in each region that has it.
-    using Versions = std::map<uint32_t, uint64_t>;
-    using Targets = std::map<PointId, uint32_t>;
-
     const Regions& regions() const { return *shards_->regions(); }
     size_t shard_in(uint32_t region, const PointId& id) const {
         return shards_->shards_for(id).at(region);
     }
-    Status look_for(const std::vector<PointId>& ids);
     uint32_t any_region_of(const PointId& id) const;
     // Returns the points that exist in another region than their target.
     Result<std::set<PointId>> find_moving(const Targets& targets) const;
     Result<Targets> choose_targets(const request::UpsertPoints& upsert, bool has_condition) const;
     // Returns the shards for a write that cannot move the point to the `wanted` region.
     Result<std::vector<size_t>> shards_with(const PointId& id, Regions::Region wanted) const;
-    Status delete_other_copies(const Targets& kept);
-    Status leave_one_copy(Targets written, bool yields);
     Status send_upsert(const Sharded::Parts& parts, Targets targets, bool has_condition);
-    Status check_task() const;
-    Status check_no_repair(uint64_t repairs) const;
     Status write_by_filter(const request::RequestBody& body, const request::FilterPtr& filter,
                            Regions::Region region);
-    // `parts_of` makes the parts from the result of look_for().
+    // `parts_of` makes the parts from `found_`.
     Status write_in_place(const std::vector<PointId>& ids,
                           const std::function<Result<Sharded::Parts>()>& parts_of);
 
     std::optional<Sharded> shards_;  // replaced after a split
     std::optional<reply::WriteReply>& sum_;
-    std::map<PointId, Versions> found_;
-    uint64_t repaired_task_ = 0;  // 0: it runs the write of a client
-    bool has_lost_copy_ = false;  // something else has deleted one that it has written
+    Located found_;
+    uint64_t end_ms_ = 0;  // of the rounds
 };
 
-Status RegionWriter::look_for(const std::vector<PointId>& ids) {
+Result<Located> RegionWriter::look_for(const std::vector<PointId>& ids) {
     const Context& context = shards_->context();
     for (;;) {
         context.confirmed.clear();
@@ -90,13 +80,13 @@ Status RegionWriter::look_for(const std::vector<PointId>& ids) {
         const Result<std::vector<Copies>> copies = find_copies(*shards_, {"", ids, {}, {}});
         if (copies.status().code() != Code::retry) {
             GRAPE_TRY(copies.status());
-            found_.clear();
+            Located found;
             for (size_t i = 0; i < ids.size(); ++i) {
-                Versions& versions = found_[ids[i]];
+                Versions& versions = found[ids[i]];
                 for (const auto& [number, point] : (*copies)[i])
                     versions[region_of(shards_->shard(number))] = point.version;
             }
-            return {};
+            return found;
         }
         GRAPE_TRY(context.wait_for_split());
         GRAPE_ASSIGN(const Sharded now, Sharded::open(context, shards_->name()));
@@ -139,8 +129,8 @@ Result<std::set<PointId>> RegionWriter::find_moving(const Targets& targets) cons
 }
 
 // The last entry of an id decides. A condition can only be checked in the shard that has the point.
-Result<RegionWriter::Targets> RegionWriter::choose_targets(const request::UpsertPoints& upsert,
-                                                           bool has_condition) const {
+Result<Targets> RegionWriter::choose_targets(const request::UpsertPoints& upsert,
+                                             bool has_condition) const {
     Targets out;
     for (const request::PointInput& each : upsert.points) {
         GRAPE_ASSIGN(const Regions::Region region, regions().of_point(each));
@@ -169,13 +159,11 @@ Result<RegionWriter::Targets> RegionWriter::choose_targets(const request::Upsert
     return out;
 }
 
-// A conflict only means that the next look finds the copies again.
-Status RegionWriter::delete_other_copies(const Targets& kept) {
+Status RegionWriter::erase(const Located& copies) {
     std::map<size_t, std::map<uint64_t, std::vector<PointId>>> by_shard;
-    for (const auto& [id, target] : kept) {
-        for (const auto& [region, version] : found_.at(id)) {
-            if (region != target) by_shard[shard_in(region, id)][version].push_back(id);
-        }
+    for (const auto& [id, versions] : copies) {
+        for (const auto& [region, version] : versions)
+            by_shard[shard_in(region, id)][version].push_back(id);
     }
     Sharded::Parts parts;
     for (auto& [number, by_version] : by_shard) {
@@ -195,44 +183,27 @@ Status RegionWriter::delete_other_copies(const Targets& kept) {
     return {};
 }
 
-// Setting an empty payload gives the copy that stays a later version than the others. A write with
-// a condition may have been skipped, so it `yields` to the other copy.
-Status RegionWriter::leave_one_copy(Targets written, bool yields) {
-    const Context& context = shards_->context();
-    // A repeated write has written nothing, so another copy may be the only one.
-    if (!context.is_repeated && repaired_task_ == 0) GRAPE_TRY(delete_other_copies(written));
-    const uint64_t end_ms = link::monotonic_ms() + context.timeout_ms(false);
-    for (int round = 0; link::monotonic_ms() < end_ms; ++round) {
-        if (round != 0) pause_randomly(round);
-        std::vector<PointId> ids;
-        for (const auto& [id, target] : written) ids.push_back(id);
-        GRAPE_TRY(look_for(ids));
-        GRAPE_TRY(check_task());
-        std::erase_if(written, [&](const auto& each) {
-            const Versions& versions = found_.at(each.first);
-            has_lost_copy_ |= !versions.contains(each.second) && !(yields && versions.empty());
-            return versions.size() <= 1 || !versions.contains(each.second);
-        });
-        if (written.empty()) return {};
-        Targets kept;
-        Sharded::Parts parts;
-        const request::SetPayload touch = {shards_->name(), {}, base::JsonValue::make_object()};
-        for (const auto& [id, target] : written) {
-            const auto is_kept = [yields, own = target](const auto& each) {
-                return (each.first != own) == yields;
-            };
-            kept[id] = std::ranges::find_if(found_.at(id), is_kept)->first;
-            request::RequestBody& part =
-                parts.try_emplace(shard_in(kept[id], id), touch).first->second;
-            std::get<request::SetPayload>(part).selection.ids.push_back(id);
-        }
-        std::optional<reply::WriteReply> ignored;
-        const Status touched = send_parts(*shards_, parts, ignored);
-        if (touched.code() == Code::not_found) continue;
-        GRAPE_TRY(touched);
-        GRAPE_TRY(delete_other_copies(kept));
+Status RegionWriter::touch(const Targets& copies) {
+    const request::SetPayload empty = {shards_->name(), {}, base::JsonValue::make_object()};
+    Sharded::Parts parts;
+    for (const auto& [id, region] : copies) {
+        request::RequestBody& part = parts.try_emplace(shard_in(region, id), empty).first->second;
+        std::get<request::SetPayload>(part).selection.ids.push_back(id);
     }
-    return Status::make_busy("other writes change the same points");
+    std::optional<reply::WriteReply> ignored;
+    return send_parts(*shards_, parts, ignored);
+}
+
+// Without pauses, writers that each keep their own copy would prevent each other's deletions
+// indefinitely.
+bool RegionWriter::begin_round(int round) {
+    constexpr int kDoublingsMax = 8;
+    if (round == 0) end_ms_ = link::monotonic_ms() + shards_->context().timeout_ms(false);
+    if (round == 0) return true;
+    const uint64_t range_us = uint64_t{2000} << std::min(round, kDoublingsMax);
+    const Result<uint64_t> random = base::random_id();
+    std::this_thread::sleep_for(std::chrono::microseconds(random.ok() ? *random % range_us : 0));
+    return link::monotonic_ms() < end_ms_;
 }
 
 Status RegionWriter::write(const request::UpsertPoints& upsert) {
@@ -242,7 +213,7 @@ Status RegionWriter::write(const request::UpsertPoints& upsert) {
         ids.push_back(each.id);
         has_condition |= each.if_version.has_value();
     }
-    GRAPE_TRY(look_for(ids));
+    GRAPE_ASSIGN(found_, look_for(ids));
     GRAPE_ASSIGN(Targets targets, choose_targets(upsert, has_condition));
     const request::UpsertPoints empty = {upsert.collection, {}, upsert.mode, upsert.update_filter};
     Sharded::Parts parts;
@@ -257,8 +228,8 @@ Status RegionWriter::write(const request::UpsertPoints& upsert) {
     const Context& context = shards_->context();
     if (shards_->catalogue().format < 5 || is_staged(shards_->listed_name()))
         return send_upsert(parts, std::move(targets), has_condition);
-    host::OwnTasks& tasks = context.host.own_tasks();
-    host::OwnTasks::Ticket ticket = tasks.share(shards_->catalogue(), shards_->name());
+    repair::OwnTasks& tasks = context.host.own_tasks();
+    repair::OwnTasks::Ticket ticket = tasks.share(shards_->catalogue(), shards_->name());
     if (ticket == nullptr) {
         GRAPE_ASSIGN(ticket,
                      context.host.begin_task(shards_->name(), false, context.timeout_ms(false)));
@@ -276,61 +247,26 @@ Status RegionWriter::send_upsert(const Sharded::Parts& parts, Targets targets, b
     GRAPE_TRY(send_parts(*shards_, parts, sum_));
     if (targets.empty()) return {};
     shards_->context().idempotency_key.clear();  // the next steps are safe to repeat
-    Status cleaned = leave_one_copy(std::move(targets), has_condition);
-    if (cleaned.ok() && has_lost_copy_) cleaned = check_no_repair(repairs);
+    const Status cleaned = repair::delete_old_copies(
+        *this, {shards_->listed_name(), repairs, std::move(found_), std::move(targets),
+                has_condition, shards_->context().is_repeated});
     if (cleaned.ok()) return {};
     return Status::make_unknown_outcome("the points were written, but their old copies in other ",
                                         "shards may stay instead; repeat the write (",
                                         cleaned.message(), ")");
 }
 
-Status RegionWriter::check_no_repair(uint64_t repairs) const {
-    GRAPE_ASSIGN(const auto now, shards_->context().host.latest_catalogue(kUnavailableMs));
-    const Collection* collection = now->find_collection(shards_->listed_name());
-    const auto is_repair = [this](const auto& each) {
-        return each.second.is_abandoned && each.second.collection == shards_->listed_name();
-    };
-    if ((collection == nullptr || collection->repairs == repairs) &&
-        std::ranges::none_of(now->tasks, is_repair))
-        return {};
-    return Status::make_busy("an earlier upsert was cleaned up meanwhile");
-}
-
-// A janitor may delete only copies that it has seen while its task was in the catalogue. Otherwise
-// check_no_repair() would not notice that.
-Status RegionWriter::check_task() const {
-    if (repaired_task_ == 0) return {};
-    GRAPE_ASSIGN(const auto now, shards_->context().host.latest_catalogue(kUnavailableMs));
-    const auto task = now->tasks.find(repaired_task_);
-    if (task != now->tasks.end() && task->second.is_abandoned) return {};
-    return Status::make_conflict("another node has ended the task");
-}
-
-Result<uint64_t> RegionWriter::repair(const std::vector<PointId>& ids, uint64_t task) {
-    GRAPE_DCHECK(task != 0);
-    if (ids.empty()) return 0;
-    repaired_task_ = task;
-    GRAPE_TRY(look_for(ids));
-    Targets kept;
-    for (const auto& [id, versions] : found_) {
-        if (versions.size() > 1) kept[id] = versions.begin()->first;
-    }
-    const uint64_t count = kept.size();
-    if (count != 0) GRAPE_TRY(leave_one_copy(std::move(kept), false));
-    return count;
-}
-
 // A point can move away between the look and the write.
 Status RegionWriter::write_in_place(const std::vector<PointId>& ids,
                                     const std::function<Result<Sharded::Parts>()>& parts_of) {
-    GRAPE_TRY(look_for(ids));
+    GRAPE_ASSIGN(found_, look_for(ids));
     for (int round = 0;; ++round) {
         GRAPE_ASSIGN(const Sharded::Parts parts, parts_of());
         Status sent = send_parts(*shards_, parts, sum_);
         if (sent.code() != Code::not_found || round == kRoundsMax) return sent;
         shards_->context().idempotency_key.clear();  // shards may get other points now
-        const std::map<PointId, Versions> before = found_;
-        GRAPE_TRY(look_for(ids));
+        const Located before = found_;
+        GRAPE_ASSIGN(found_, look_for(ids));
         const auto is_same = [](const auto& a, const auto& b) {
             const auto region = &Versions::value_type::first;
             return std::ranges::equal(a.second, b.second, {}, region, region);
@@ -450,7 +386,11 @@ Result<uint64_t> delete_extra_copies(host::Host& host, const std::string& collec
     consistency.first_shard = shards.collection().shards.front();
     std::optional<reply::WriteReply> ignored;
     GRAPE_TRY(send_parts(shards, shards.to_all(request.body), ignored));
-    if (ids) return RegionWriter(shards, ignored).repair(*ids, task);
+    const auto keep_first = [&](const std::vector<PointId>& some) {
+        RegionWriter writer(shards, ignored);
+        return repair::keep_first_copies(writer, some, task);
+    };
+    if (ids) return keep_first(*ids);
     request::ScrollPoints scroll;
     scroll.collection = collection;
     scroll.limit = std::max(kShardIdsMin, kPageIds / shards.count());
@@ -458,7 +398,7 @@ Result<uint64_t> delete_extra_copies(host::Host& host, const std::string& collec
     uint64_t sum = 0;
     do {
         GRAPE_ASSIGN(const std::vector<PointId> doubles, next_doubles(shards, scroll));
-        GRAPE_ASSIGN(const uint64_t count, RegionWriter(shards, ignored).repair(doubles, task));
+        GRAPE_ASSIGN(const uint64_t count, keep_first(doubles));
         sum += count;
     } while (scroll.offset);
     return sum;

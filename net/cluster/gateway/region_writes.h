@@ -1,14 +1,5 @@
 // Runs the writes of points in a collection with regions, where an id does not tell the shard.
-//
-// An upsert can move a point. It notes the copies of the point, writes the new one, and deletes the
-// others if they still have the noted versions. It then looks again, and ends when one is left.
-//
-// Invariant: a copy is deleted only after a later one was written. So concurrent upserts never
-// delete all copies, and a failed one leaves too many rather than too few.
-//
-// Upserts run within a task of the catalogue. If one fails, that task is abandoned, and a janitor
-// deletes the extra copies. It cannot tell which is newer, so an upsert that loses its own copy
-// meanwhile does not report success.
+// An upsert can move a point: see repair/one_copy.h.
 // Not thread-safe: uses the context of `shards`.
 #pragma once
 

@@ -64,7 +64,8 @@ Status stage_and_finish(host::Host& host, const Place& source, const std::string
                         const reply::CollectionInfo& info, FinishRestore finish,
                         const std::function<Status(const Context&)>& create,
                         const std::function<Status()>& check = {}) {
-    GRAPE_ASSIGN(const host::OwnTasks::Ticket ticket, host.begin_task(name, true, kUnavailableMs));
+    GRAPE_ASSIGN(const repair::OwnTasks::Ticket ticket,
+                 host.begin_task(name, true, kUnavailableMs));
     finish.key = *ticket;
     Consistency staged = {.staged = staged_name(name, finish.key)};
     const request::Request request = {.body = request::Flush(), .write = {}, .is_internal = true};

@@ -405,11 +405,11 @@ Outcome Host::change_catalogue(const Command& command, uint64_t timeout_ms) {
     return outcome;
 }
 
-Result<OwnTasks::Ticket> Host::begin_task(const std::string& collection, bool is_restore,
-                                          uint64_t timeout_ms) {
+Result<repair::OwnTasks::Ticket> Host::begin_task(const std::string& collection, bool is_restore,
+                                                  uint64_t timeout_ms) {
     GRAPE_ASSIGN(const uint64_t key, base::random_id());
     const Task task = {view()->self, is_restore ? staged_name(collection, key) : collection};
-    OwnTasks::Ticket ticket = own_tasks_.add(key, task.collection);
+    repair::OwnTasks::Ticket ticket = own_tasks_.add(key, task.collection);
     const Status set = change_catalogue(SetTask{key, task}, timeout_ms).status;
     if (set.ok()) return ticket;
     // The request itself has had no effect.

@@ -12,10 +12,10 @@
 #include "net/cluster/host/log_store.h"
 #include "net/cluster/host/mailbox.h"
 #include "net/cluster/host/meter.h"
-#include "net/cluster/host/own_tasks.h"
 #include "net/cluster/host/shards.h"
 #include "net/cluster/host/write_gate.h"
 #include "net/cluster/link/spans.h"
+#include "net/cluster/repair/own_tasks.h"
 #include "net/cluster/revival.h"
 
 namespace grape::net::cluster::host {
@@ -61,11 +61,11 @@ class Host {
     base::Status copy_shards(const std::string& collection,
                              const std::map<GroupId, base::Path>& directories);
     WriteGate& write_gate() { return write_gate_; }
-    OwnTasks& own_tasks() { return own_tasks_; }
+    repair::OwnTasks& own_tasks() { return own_tasks_; }
     // Records a task of this node in the catalogue. A restore gives the final name, and gets a task
     // for the staged one.
-    base::Result<OwnTasks::Ticket> begin_task(const std::string& collection, bool is_restore,
-                                              uint64_t timeout_ms);
+    base::Result<repair::OwnTasks::Ticket> begin_task(const std::string& collection,
+                                                      bool is_restore, uint64_t timeout_ms);
     LargeWrites& large_writes() { return large_writes_; }
     // Counts the parts of searches that this node has sent to shards.
     std::atomic<uint64_t>& shard_searches() const { return shard_searches_; }
@@ -118,7 +118,7 @@ class Host {
     Mailbox<Event> events_;
     Mailbox<Batch> batches_;
     WriteGate write_gate_;
-    OwnTasks own_tasks_;
+    repair::OwnTasks own_tasks_{link::monotonic_ms};
     link::Spans spans_{options_.exporter};
     link::Network network_;
     Shards shards_;

@@ -1,9 +1,8 @@
-#include "net/cluster/host/own_tasks.h"
+#include "net/cluster/repair/own_tasks.h"
 
 #include "core/base/check.h"
-#include "net/cluster/link/network.h"
 
-namespace grape::net::cluster::host {
+namespace grape::net::cluster::repair {
 
 namespace {
 
@@ -31,7 +30,7 @@ OwnTasks::Ticket OwnTasks::ticket_for(uint64_t key) {
         const base::MutexLock lock(mutex_);
         Own& own = tasks_.at(key);
         --own.tickets;
-        own.used_ms = link::monotonic_ms();
+        own.used_ms = now_ms_();
     };
     ++tasks_.at(key).tickets;
     return {use, &use->key};
@@ -68,7 +67,7 @@ std::map<uint64_t, OwnTasks::Own> OwnTasks::close_unused(uint64_t idle_ms) {
     const base::MutexLock lock(mutex_);
     for (auto& [key, own] : tasks_) {
         if (own.tickets != 0) continue;
-        own.is_closed |= is_staged(own.collection) || link::monotonic_ms() >= own.used_ms + idle_ms;
+        own.is_closed |= is_staged(own.collection) || now_ms_() >= own.used_ms + idle_ms;
         if (own.is_closed) out.emplace(key, own);
     }
     return out;
@@ -85,4 +84,4 @@ void OwnTasks::forget(uint64_t key) {
     tasks_.erase(key);
 }
 
-}  // namespace grape::net::cluster::host
+}  // namespace grape::net::cluster::repair

@@ -5,11 +5,13 @@
 // Thread-safe. It must outlive its tickets.
 #pragma once
 
+#include <functional>
+
 #include "core/base/mutex.h"
 #include "core/payload/point_id.h"
 #include "net/cluster/catalogue.h"
 
-namespace grape::net::cluster::host {
+namespace grape::net::cluster::repair {
 
 class OwnTasks {
   public:
@@ -24,6 +26,8 @@ class OwnTasks {
         std::optional<std::vector<payload::PointId>> ids = std::vector<payload::PointId>();
     };
 
+    explicit OwnTasks(std::function<uint64_t()> now_ms) : now_ms_(std::move(now_ms)) {}
+
     // `key` must be random.
     Ticket add(uint64_t key, const std::string& collection);
     // Returns null unless a task for this collection is in the catalogue, and can be used again.
@@ -37,8 +41,9 @@ class OwnTasks {
   private:
     Ticket ticket_for(uint64_t key) GRAPE_REQUIRES(mutex_);
 
+    const std::function<uint64_t()> now_ms_;
     mutable base::Mutex mutex_;
     std::map<uint64_t, Own> tasks_ GRAPE_GUARDED_BY(mutex_);
 };
 
-}  // namespace grape::net::cluster::host
+}  // namespace grape::net::cluster::repair

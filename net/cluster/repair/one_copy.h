@@ -1,0 +1,61 @@
+// How a point ends up in one region again after an upsert has moved it.
+//
+// An upsert notes the copies of the point, writes the new one, and deletes the others if they still
+// have the noted versions. It then looks again, and ends when one is left.
+//
+// Invariant: a copy is deleted only after a later one was written. So concurrent upserts never
+// delete all copies, and a failed one leaves too many rather than too few.
+//
+// Upserts run within a task of the catalogue. If one fails, that task is abandoned, and a janitor
+// deletes the extra copies. It cannot tell which is newer, so an upsert that loses its own copy
+// meanwhile does not report success.
+// Thread-safe: the functions wait, and keep their state in the arguments.
+#pragma once
+
+#include "core/payload/point_id.h"
+#include "net/cluster/catalogue.h"
+
+namespace grape::net::cluster::repair {
+
+// The version of a point in each region that has it.
+using Versions = std::map<uint32_t, uint64_t>;
+using Located = std::map<payload::PointId, Versions>;
+// A region for each point.
+using Targets = std::map<payload::PointId, uint32_t>;
+
+// The shards of one collection: those of a server, or of the simulator.
+class RegionSteps {
+  public:
+    virtual ~RegionSteps() = default;
+
+    // Asks all regions with linearizable reads. The result has each of the ids.
+    virtual base::Result<Located> look_for(const std::vector<payload::PointId>& ids) = 0;
+    // Gives these copies later versions. Returns Code::not_found if one is missing.
+    virtual base::Status touch(const Targets& copies) = 0;
+    // Deletes these copies. A shard in which one has another version deletes none, without an
+    // error.
+    virtual base::Status erase(const Located& copies) = 0;
+    virtual base::Result<std::shared_ptr<const Catalogue>> latest_catalogue() = 0;
+    // Waits for a random time, except in round 0. Returns false if the time since that one is over.
+    virtual bool begin_round(int round) = 0;
+};
+
+// An upsert that has written its points.
+struct Upsert {
+    std::string collection;
+    uint64_t repairs = 0;  // of the collection, from before the write
+    Located noted;         // before the write
+    Targets written;
+    // The write may have been skipped because of a condition, so another copy has priority.
+    bool yields = false;
+    bool is_repeated = false;  // it has written nothing, so another copy may be the only one
+};
+
+// After an error, old copies may stay instead of the written ones.
+base::Status delete_old_copies(RegionSteps& steps, const Upsert& upsert);
+// Keeps the copies that reads by id return. The task must be abandoned. Returns the number of
+// points that had several.
+base::Result<uint64_t> keep_first_copies(RegionSteps& steps,
+                                         const std::vector<payload::PointId>& ids, uint64_t task);
+
+}  // namespace grape::net::cluster::repair
