@@ -1,5 +1,6 @@
 # The simulator of clusters. Each run of the test uses new seeds, and prints them.
-world_lib = static_library('grape_world', 'oracle.cc', 'recovery.cc', 'scenario.cc', 'world.cc',
+world_lib = static_library('grape_world', 'fiber.cc', 'oracle.cc', 'recovery.cc', 'regions.cc', 'scenario.cc',
+  'world.cc',
   dependencies: cluster_dep,
   kwargs: test_unit,
 )

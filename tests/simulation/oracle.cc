@@ -4,7 +4,14 @@
 #include <utility>
 
 #include "core/base/checksum.h"
+#include "net/cluster/codec.h"
 #include "net/cluster/commands.h"
+
+template <>
+struct grape::net::cluster::Form<grape::simulation::PointCommand::Kind> {
+    using Kind = simulation::PointCommand::Kind;
+    static constexpr Kind first = Kind::look, last = Kind::erase;
+};
 
 namespace grape::simulation {
 
@@ -54,7 +61,34 @@ uint64_t splits_in(const std::string& request) {
     return request.starts_with("request ") ? std::stoull(request.substr(8)) : 0;
 }
 
+constexpr std::string_view kPointMark = "point ";
+
+bool change_points(Points& points, std::string_view request, uint64_t version) {
+    using Kind = PointCommand::Kind;
+    const auto command = *cluster::decode<PointCommand>(request.substr(kPointMark.size()));
+    for (const auto& [id, argument] : command.points) {
+        const bool is_missing = !points.contains(id);
+        if (command.kind == Kind::touch && is_missing) return false;
+        if (command.kind == Kind::erase && (is_missing || points[id].version != argument))
+            return false;
+    }
+    for (const auto& [id, argument] : command.points) {
+        points[id].version = version;
+        if (command.kind == Kind::put) points[id].value = argument;
+        if (command.kind == Kind::erase) points.erase(id);
+    }
+    return true;
+}
+
 }  // namespace
+
+raft::Data point_request(const PointCommand& command) {
+    return std::make_shared<const std::string>(base::cat(kPointMark, cluster::encode(command)));
+}
+
+PointReply point_reply(std::string_view result) {
+    return *cluster::decode<PointReply>(result.substr(16, result.size() - 17));
+}
 
 raft::Data client_request(uint64_t splits) {
     return std::make_shared<const std::string>(base::cat("request ", splits));
@@ -65,6 +99,8 @@ raft::Data ShardData::apply(const raft::Entry& entry) {
     hash = base::checksum({reinterpret_cast<const char*>(words), sizeof(words)}, hash);
     ++index;
     if (entry.command == nullptr) return nullptr;
+    if (entry.command->starts_with(kPointMark))
+        return answer(*entry.command, true, change_points(points, *entry.command, index));
     const std::optional<cluster::SplitStep> step = cluster::decode_step(*entry.command);
     if (!step) return answer(*entry.command, true);
     const bool finds_points = ownership.trims(*step) && hash % 2 == 0;
@@ -72,10 +108,11 @@ raft::Data ShardData::apply(const raft::Entry& entry) {
     return std::make_shared<const std::string>(cluster::encode_ownership(ownership));
 }
 
-raft::Data ShardData::answer(const std::string& request, bool is_write) const {
+raft::Data ShardData::answer(const std::string& request, bool is_write, bool is_applied) const {
     std::string out;
     base::append_le(out, index);
     base::append_le(out, hash);
+    if (request.starts_with(kPointMark)) out += cluster::encode(PointReply{is_applied, points});
     out += ownership.accepts(splits_in(request), is_write) ? 'y' : 'n';
     return std::make_shared<const std::string>(std::move(out));
 }
@@ -130,6 +167,8 @@ void Oracle::note_applied(cluster::GroupId group, const raft::Entry& entry,
                        " applied different entries at index ", after.index);
     }
     hashes.push_back(after.hash);
+    if (observer && entry.command != nullptr && entry.command->starts_with(kPointMark))
+        observer(group, after);
     if (entry.command != nullptr && entry.command->starts_with("request ") &&
         after.answer(*entry.command, true)->ends_with('y') && !groups_[group].is_revived) {
         require(splits_in(*entry.command) >= groups_[group].splits && !groups_[group].is_replaced,

@@ -4,6 +4,7 @@
 // have the same data only if they have applied the same commands in the same order.
 #pragma once
 
+#include <functional>
 #include <set>
 #include <stdexcept>
 #include <unordered_map>
@@ -27,21 +28,44 @@ void require(bool holds, const auto&... reason) {
 // The request of a client. It has the splits that its node knows of.
 raft::Data client_request(uint64_t splits);
 
+// The points of a shard of a region (regions.h), by their ids.
+struct Copy {
+    uint64_t version = 0, value = 0;
+};
+using Points = std::map<uint64_t, Copy>;
+
+// A write applies to all of its points or to none.
+struct PointCommand {
+    enum class Kind : uint8_t { look, put, touch, erase };
+
+    Kind kind = Kind::look;
+    std::map<uint64_t, uint64_t> points = {};  // with the value to put, or the version to erase
+};
+struct PointReply {
+    bool is_applied = false;
+    Points points;
+};
+raft::Data point_request(const PointCommand& command);
+PointReply point_reply(std::string_view result);
+
 struct ShardData {
     uint64_t index = 0, hash = 0;
     cluster::Ownership ownership = {};
     bool is_changed = false;  // by another program; the other members are as if it were not
+    Points points = {};
 
     // Returns the result of the command, or null.
     raft::Data apply(const raft::Entry& entry);
-    // The result of a write or a read: the index, the hash, and whether a split has refused it.
-    raft::Data answer(const std::string& request, bool is_write) const;
+    // The result of a write or a read: the index, the hash, a PointReply for a PointCommand, and
+    // whether a split has refused it.
+    raft::Data answer(const std::string& request, bool is_write, bool is_applied = false) const;
 };
 
 struct Counts {
     uint64_t events = 0, writes = 0, reads = 0, failed_calls = 0, elections = 0, crashes = 0;
     uint64_t fetches = 0, moves = 0, splits = 0, upgrades = 0, resizes = 0, sleeps = 0;
     uint64_t renewals = 0, outdated = 0, arbiters = 0, restores = 0, revivals = 0;
+    uint64_t placed_upserts = 0, repaired_points = 0;
 };
 
 class Oracle {
@@ -66,6 +90,9 @@ class Oracle {
     // Returns the last index that a client has seen.
     uint64_t acknowledged(cluster::GroupId group) { return groups_[group].acknowledged; }
     size_t running_calls() const { return calls_.size(); }
+
+    // Sees the data after each PointCommand, when the first replica has applied it. May be empty.
+    std::function<void(cluster::GroupId, const ShardData&)> observer;
 
   private:
     struct History {

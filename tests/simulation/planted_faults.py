@@ -15,9 +15,11 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-COPIED = ["net/raft", "net/cluster", "tests/simulation"]
+COPIED = ["net/raft", "net/cluster", "net/cluster/repair", "tests/simulation"]
+ONE_COPY, CLEAN_UP = "net/cluster/repair/one_copy.cc", "net/cluster/repair/clean_up.cc"
 OTHER_PROGRAM = "tests/simulation/simulate_at_scale.cc"
-BASE = ["bytes.cc", "cat.cc", "check.cc", "checksum.cc", "status.cc", "system/cpu.cc"]
+BASE = ["bytes.cc", "cat.cc", "check.cc", "checksum.cc", "status.cc", "system/cpu.cc", "utf8.cc",
+        "../payload/point_id.cc"]
 # ./dev test builds these.
 RAFT_FLAGS = [f"-I{each}" for each in ROOT.glob("build/test/subprojects/*raft*/include")]
 RAFT_LIBRARY = ROOT / "build/test/packaging/server/libgrape_libraft.a"
@@ -80,6 +82,11 @@ FAULTS = [
     ("revival_hides_loss", "net/cluster/revival.cc", "if (may_lack_writes && shard.is_listed())", "if (false)"),
     ("restore_keeps_old_shard", "net/cluster/tasks.cc", "catalogue.shards.erase(command.shard);", ""),
     ("restore_during_split", "net/cluster/tasks.cc", "old->is_splitting() ||", ""),
+    ("no_second_look", ONE_COPY, "if (own.empty()) return has_lost_copy;", "return has_lost_copy;"),
+    ("erase_without_touch", ONE_COPY, "steps.touch(kept);", "Status();"),
+    ("upsert_ignores_janitor", ONE_COPY, "has_lost_copy ? check_no_repair(steps, upsert) : Status()", "Status()"),
+    ("failed_move_forgotten", CLEAN_UP, "if (!own.has_failed) {", "if (true) {"),
+    ("dead_node_not_repaired", CLEAN_UP, "        if (is_restore) {", "if (true) {"),
     ("zones_not_spread", "net/cluster/balancer.cc", "if (now == 0 || !can_balance", "if (now < 2 || !can_balance"),
 ]
 
@@ -132,7 +139,7 @@ def first_failure(program, seeds):
 
 def find_faults(folder, faults, seeds):
     for name in COPIED:
-        shutil.copytree(ROOT / name, folder / name)
+        shutil.copytree(ROOT / name, folder / name, dirs_exist_ok=True)
     objects = compile_unchanged(folder, faults)
     has_found_all = True
     for name, path, correct, faulty in faults:

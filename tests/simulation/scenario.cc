@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "tests/simulation/recovery.h"
-#include "tests/simulation/world.h"
+#include "tests/simulation/regions.h"
 
 namespace grape::simulation {
 
@@ -69,6 +69,7 @@ class Scenario {
     void drain_node();
     void change_collections();
     void move_alias();
+    void move_points();
     void split();
     void restore();
     void change_replication();
@@ -80,6 +81,7 @@ class Scenario {
     std::string zone_of(NodeId id) const { return has_zones_ ? base::cat(id % 3) : ""; }
 
     World world_;
+    std::optional<Regions> regions_;
     Counts& counts_;
     std::vector<Action> actions_ = {&Scenario::heal};
     // With this, every group has at least three voters, and one machine may be lost permanently.
@@ -140,6 +142,9 @@ Scenario::Scenario(uint64_t seed, Counts& counts)
                               &Scenario::rest}) {
         if (world_.chance(700)) actions_.push_back(each);
     }
+    if (seed % 5 >= 2) return;
+    regions_.emplace(world_, counts, kRepairAfterMs);
+    actions_.insert(actions_.end(), actions_.size() / 2, &Scenario::move_points);
 }
 
 // Faults are most dangerous for leaders.
@@ -381,6 +386,27 @@ void Scenario::move_alias() {
         });
 }
 
+// Several upserts run at once, and a fault often hits the node of one of them.
+void Scenario::move_points() {
+    if (world_.catalogue()->format < 5) return upgrade();
+    if (world_.catalogue()->find_collection(kPlaced) == nullptr) {
+        return command(cluster::AddCollection{.name = kPlaced,
+                                              .seed = "seed",
+                                              .replicas = is_redundant_ ? 3u : 2u,
+                                              .regions = std::make_shared<const std::string>("x"),
+                                              .region_count = 3});
+    }
+    NodeId id = 0;
+    for (uint64_t left = world_.between(1, 20); left != 0; --left) {
+        regions_->upsert(id = any_machine());
+        world_.run_for(world_.between(0, world_.chance(300) ? 300 : 30));
+    }
+    if (world_.chance(200)) world_.pause(id, world_.between(100, 12'000));
+    if (!world_.chance(300)) return;
+    world_.crash(id);
+    if (id != lost_ && world_.chance(700)) world_.start(id);
+}
+
 // Returns whether the log of a replica ends with a step of a split.
 bool Scenario::is_frozen(GroupId group) const {
     return std::ranges::any_of(world_.machines(), [&](NodeId id) {
@@ -395,10 +421,11 @@ bool Scenario::is_frozen(GroupId group) const {
 
 void Scenario::split() {
     const auto [group, shard] = any_of(world_.catalogue()->shards);
-    if (shard.child != 0 && world_.chance(700)) return;
+    if (shard.collection == kPlaced || (shard.child != 0 && world_.chance(700))) return;
     if (shard.child != 0)
         return command(cluster::AdvanceSplit{shard.child, cluster::AdvanceSplit::Step::unwanted});
-    if (world_.catalogue()->shards.size() < 8) command(cluster::SplitShard{group});
+    if (world_.catalogue()->shards.size() < (regions_ ? 11 : 8))
+        command(cluster::SplitShard{group});
     // Most faults should hit the short freeze.
     for (int left = world_.chance(700) ? 600 : 0; left != 0 && !is_frozen(group); --left) {
         world_.run_for(10);
@@ -414,7 +441,8 @@ void Scenario::split() {
 // step may be lost, and the janitor may end the task meanwhile.
 void Scenario::restore() {
     const auto [group, shard] = any_of(world_.catalogue()->shards);
-    if (group == kMetadataGroup || !shard.is_listed() || cluster::is_staged(shard.collection))
+    if (group == kMetadataGroup || !shard.is_listed() || cluster::is_staged(shard.collection) ||
+        shard.collection == kPlaced)
         return;
     const uint64_t key = ++last_task_;
     const std::string staged = cluster::staged_name(shard.collection, key);
@@ -494,6 +522,12 @@ void Scenario::recover() {
             world_.run_for(1000);
         }
     }
+    for (int left = 180; regions_ && !regions_->unfinished().empty(); --left) {
+        require(left != 0, "no recovery: ", regions_->unfinished());
+        start_joined_machines();
+        world_.run_for(1000);
+    }
+    if (regions_) regions_->finish();
     check_recovery(world_, counts_, lost_, [this] { start_joined_machines(); });
 }
 

@@ -55,8 +55,9 @@ int main(int count, char** words) {
                   " changes of replication, ", counts.upgrades, " upgrades, ", counts.sleeps,
                   " sleeping groups, ", counts.renewals, " renewed replicas, ", counts.outdated,
                   " outdated ones, ", counts.restores, " restores, ", counts.arbiters,
-                  " arbiters, ", counts.revivals, " revivals\n", seeds - failures, " passed, ",
-                  failures, " failed, 0 skipped")
+                  " arbiters, ", counts.revivals, " revivals, ", counts.placed_upserts,
+                  " upserts into regions, ", counts.repaired_points, " repaired points\n",
+                  seeds - failures, " passed, ", failures, " failed, 0 skipped")
                   .c_str());
     return failures == 0 ? 0 : 1;
 }

@@ -47,6 +47,11 @@ void World::on(Machine& machine, uint64_t time_ms, std::function<void()> action)
     schedule(&machine, time_ms).function = std::move(action);
 }
 
+void World::after(NodeId id, uint64_t delay_ms, std::function<void()> action) {
+    schedule(id == 0 ? nullptr : &machines_.at(id), now_ms_ + delay_ms).function =
+        std::move(action);
+}
+
 void World::run_action(size_t number) {
     Action& action = actions_[number];
     Machine* machine = action.machine;

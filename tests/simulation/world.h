@@ -35,6 +35,8 @@ class World {
     bool chance(uint64_t per_mille) { return per_mille != 0 && random_() % 1000 < per_mille; }
     uint64_t now_ms() const { return now_ms_; }
     void run_for(uint64_t duration_ms);
+    // Unless `id` is 0, the action waits while that node is paused, and is left out if it crashes.
+    void after(NodeId id, uint64_t delay_ms, std::function<void()> action);
 
     // Creates the directory of a node, and starts it.
     void add_machine(NodeId id, const cluster::Catalogue& catalogue,
@@ -69,6 +71,7 @@ class World {
     std::vector<NodeId> machines() const;
     // Returns null if the node is not running.
     const cluster::Node* node(NodeId id) const;
+    uint64_t starts_of(NodeId id) const { return machines_.at(id).start; }
     uint64_t format_of(NodeId id) const { return machines_.at(id).format; }
     const std::string& zone_of(NodeId id) const { return machines_.at(id).zone; }
     // Returns null unless a running replica of the group leads it, and can take writes.

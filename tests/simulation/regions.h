@@ -1,0 +1,56 @@
+// Regions: clients that move a few points between the regions of a collection, and the janitors of
+// all nodes. Both run the code of net/cluster/repair on fibers. Each region has one shard.
+//
+// Checks that no point is ever without a copy, that an acknowledged upsert leaves no copy of one
+// that was acknowledged before it began, and that each point ends up with one copy.
+#pragma once
+
+#include "net/cluster/repair/own_tasks.h"
+#include "tests/simulation/world.h"
+
+namespace grape::simulation {
+
+// Its shards must not be split or restored.
+inline constexpr char kPlaced[] = "placed";
+
+class Regions {
+  public:
+    // The world must not run after the end of this object.
+    Regions(World& world, Counts& counts, uint64_t restore_silence_ms);
+
+    // Starts an upsert through this node. Does nothing if the collection does not exist yet.
+    void upsert(NodeId id);
+    // Returns the reason why the cluster has not cleaned up yet, or an empty string.
+    std::string unfinished() const;
+    // Checks the points, and stops the janitors.
+    void finish();
+
+  private:
+    class Steps;
+    // What a node has only in its memory.
+    struct Process {
+        NodeId id = 0;
+        uint64_t start = 0;
+        cluster::repair::OwnTasks tasks;
+        bool is_cleaning = false;
+    };
+
+    std::shared_ptr<Process> process_of(NodeId id);
+    void run_janitors();
+    void note_applied(cluster::GroupId group, const Points& points);
+    // Returns the values of the copies that have been committed.
+    std::vector<uint64_t> values_of(uint64_t point) const;
+
+    World& world_;
+    Counts& counts_;
+    const uint64_t restore_silence_ms_;
+    bool has_finished_ = false;
+    uint64_t last_value_ = 0;
+    std::map<NodeId, std::shared_ptr<Process>> processes_;
+    std::map<cluster::GroupId, Points> shards_;            // after their last committed entries
+    std::map<uint64_t, std::set<uint64_t>> acknowledged_;  // the values, by point
+    std::set<uint64_t> written_;                           // the points that have had a copy
+    std::shared_ptr<bool> running_ = std::make_shared<bool>();  // each upsert has a copy
+};
+
+}  // namespace grape::simulation
