@@ -25,7 +25,7 @@ TENANTS = "server/shard_keys_test.py", "tenants_get_their_own_keys_under_load"
 
 # The name, the test, the file, the correct text, and the faulty one.
 FAULTS = [
-    ("delete_any_version", MOVES, REGIONS, "{std::move(ids), nullptr, version}", "{std::move(ids), nullptr}"),
+    ("delete_any_version", MOVES, REGIONS, "{ids, nullptr, version}", "{ids, nullptr}"),
     ("delete_without_touch", MOVES, REGIONS, "return send_parts(*shards_, parts, ignored);", "return {};"),
     ("failed_move_forgotten", FAILED_MOVE, REGIONS, "tasks.fail(ticket, ids);", "{}"),
     ("write_by_old_catalogue", PAUSE, "net/cluster/gateway/context.cc", "if (!confirmation) run({});",

@@ -65,7 +65,7 @@ struct Counts {
     uint64_t events = 0, writes = 0, reads = 0, failed_calls = 0, elections = 0, crashes = 0;
     uint64_t fetches = 0, moves = 0, splits = 0, upgrades = 0, resizes = 0, sleeps = 0;
     uint64_t renewals = 0, outdated = 0, arbiters = 0, restores = 0, revivals = 0;
-    uint64_t placed_upserts = 0, repaired_points = 0;
+    uint64_t placed_upserts = 0, rewrites = 0, repaired_points = 0;
 };
 
 class Oracle {

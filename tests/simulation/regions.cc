@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "net/cluster/repair/clean_up.h"
 #include "net/cluster/repair/one_copy.h"
 #include "tests/simulation/fiber.h"
 
@@ -32,7 +31,11 @@ class Regions::Steps final : public repair::RegionSteps, public repair::TaskStep
     Status touch(const repair::Targets& copies) override {
         return write(PointCommand::Kind::touch, parts_of(copies, 0));
     }
-    Status erase(const repair::Located& copies) override;
+    Status write_again(const repair::Targets& points) override {
+        ++regions_.counts_.rewrites;
+        return write(PointCommand::Kind::put, parts_of(points, value_));
+    }
+    Result<repair::Located> erase(const repair::Located& copies) override;
     Result<std::shared_ptr<const cluster::Catalogue>> latest_catalogue() override;
     bool begin_round(int round) override;
 
@@ -41,8 +44,7 @@ class Regions::Steps final : public repair::RegionSteps, public repair::TaskStep
     }
     repair::OwnTasks& own_tasks() override { return process_->tasks; }
     Status change_catalogue(const cluster::Command& command) override;
-    Status delete_extra_copies(const std::string& collection, uint64_t task,
-                               const Ids& ids) override;
+    Status delete_extra_copies(const std::string& collection, const Ids& ids) override;
 
   private:
     // By region and point: the argument of a PointCommand.
@@ -54,13 +56,15 @@ class Regions::Steps final : public repair::RegionSteps, public repair::TaskStep
         return world().catalogue()->collections.at(kPlaced).shards;
     }
     std::vector<cluster::Outcome> run(std::vector<cluster::Call> calls);
+    // Returns the regions that have refused their parts.
+    Result<std::set<uint32_t>> send(PointCommand::Kind kind, const Parts& parts);
     Status write(PointCommand::Kind kind, const Parts& parts);
 
     Regions& regions_;
     Fiber& fiber_;
     const std::shared_ptr<Process> process_;
     const uint64_t timeout_ms_;
-    uint64_t end_ms_ = 0;
+    uint64_t value_ = 0, end_ms_ = 0;
 };
 
 Regions::Steps::Parts Regions::Steps::parts_of(const repair::Targets& targets, uint64_t argument) {
@@ -85,25 +89,35 @@ std::vector<cluster::Outcome> Regions::Steps::run(std::vector<cluster::Call> cal
     return outcomes;
 }
 
-Status Regions::Steps::write(PointCommand::Kind kind, const Parts& parts) {
+Result<std::set<uint32_t>> Regions::Steps::send(PointCommand::Kind kind, const Parts& parts) {
     std::vector<cluster::Call> calls;
     for (const auto& [region, points] : parts)
         calls.push_back({0, groups().at(region), Level::quorum, point_request({kind, points})});
-    Status first;
+    std::set<uint32_t> refusing;
+    auto part = parts.begin();
     for (const cluster::Outcome& each : run(std::move(calls))) {
-        const bool is_missing = each.status.ok() && kind == PointCommand::Kind::touch &&
-                                !point_reply(*each.result).is_applied;
-        if (first.ok()) first = is_missing ? Status::make_not_found("a point") : each.status;
+        GRAPE_TRY(each.status);
+        if (!point_reply(*each.result).is_applied) refusing.insert(part->first);
+        ++part;
     }
-    return first;
+    return refusing;
 }
 
-Status Regions::Steps::erase(const repair::Located& copies) {
+Status Regions::Steps::write(PointCommand::Kind kind, const Parts& parts) {
+    GRAPE_ASSIGN(const std::set<uint32_t> refusing, send(kind, parts));
+    return refusing.empty() ? Status() : Status::make_not_found("a point is missing");
+}
+
+Result<repair::Located> Regions::Steps::erase(const repair::Located& copies) {
     Parts parts;
     for (const auto& [id, versions] : copies) {
         for (const auto& [region, version] : versions) parts[region][id.as_number()] = version;
     }
-    return write(PointCommand::Kind::erase, parts);
+    GRAPE_ASSIGN(const std::set<uint32_t> refusing, send(PointCommand::Kind::erase, parts));
+    repair::Located erased = copies;
+    for (auto& [id, versions] : erased)
+        std::erase_if(versions, [&](const auto& each) { return refusing.contains(each.first); });
+    return erased;
 }
 
 Result<repair::Located> Regions::Steps::look_for(const std::vector<PointId>& ids) {
@@ -145,19 +159,20 @@ Status Regions::Steps::change_catalogue(const cluster::Command& command) {
     return outcome.status.ok() ? cluster::decode_status(*outcome.result) : outcome.status;
 }
 
-Status Regions::Steps::delete_extra_copies(const std::string&, uint64_t task, const Ids& ids) {
+Status Regions::Steps::delete_extra_copies(const std::string&, const Ids& ids) {
     Parts empty;
     for (uint32_t region = 0; region < groups().size(); ++region) empty[region];
     GRAPE_TRY(write(PointCommand::Kind::put, empty));
     std::vector<PointId> all;
     for (uint64_t point = 0; point < kPoints; ++point) all.push_back(PointId::number(point));
-    GRAPE_ASSIGN(const uint64_t count, repair::keep_first_copies(*this, ids.value_or(all), task));
+    GRAPE_ASSIGN(const uint64_t count, repair::keep_first_copies(*this, ids.value_or(all)));
     regions_.counts_.repaired_points += count;
     return {};
 }
 
 Status Regions::Steps::upsert(const repair::Targets& targets, uint64_t value) {
-    const std::string name(kPlaced);
+    const std::string name = kPlaced;
+    value_ = value;
     GRAPE_ASSIGN(const auto catalogue, latest_catalogue());
     std::vector<PointId> ids;
     for (const auto& [id, region] : targets) ids.push_back(id);
@@ -202,7 +217,8 @@ void Regions::run_janitors() {
         if (std::exchange(process->is_cleaning, true)) continue;
         const auto clean_up = [this, process](Fiber& fiber) {
             Steps steps(*this, fiber, process, kJanitorTimeoutMs);
-            static_cast<void>(repair::clean_up(steps, restore_silence_ms_));  // it is repeated
+            static_cast<void>(
+                repair::clean_up(steps, process->times, restore_silence_ms_));  // it is repeated
             process->is_cleaning = false;
         };
         world_.after(id, world_.between(0, 100), [clean_up] { Fiber::start(clean_up); });

@@ -5,7 +5,7 @@
 // that was acknowledged before it began, and that each point ends up with one copy.
 #pragma once
 
-#include "net/cluster/repair/own_tasks.h"
+#include "net/cluster/repair/clean_up.h"
 #include "tests/simulation/world.h"
 
 namespace grape::simulation {
@@ -32,6 +32,7 @@ class Regions {
         NodeId id = 0;
         uint64_t start = 0;
         cluster::repair::OwnTasks tasks;
+        cluster::repair::RepairTimes times = {};
         bool is_cleaning = false;
     };
 

@@ -56,8 +56,9 @@ int main(int count, char** words) {
                   " sleeping groups, ", counts.renewals, " renewed replicas, ", counts.outdated,
                   " outdated ones, ", counts.restores, " restores, ", counts.arbiters,
                   " arbiters, ", counts.revivals, " revivals, ", counts.placed_upserts,
-                  " upserts into regions, ", counts.repaired_points, " repaired points\n",
-                  seeds - failures, " passed, ", failures, " failed, 0 skipped")
+                  " upserts into regions, ", counts.rewrites, " repeated ones, ",
+                  counts.repaired_points, " repaired points\n", seeds - failures, " passed, ",
+                  failures, " failed, 0 skipped")
                   .c_str());
     return failures == 0 ? 0 : 1;
 }

@@ -21,10 +21,8 @@ class HostSteps final : public repair::TaskSteps {
     Status change_catalogue(const Command& command) override {
         return host_.change_catalogue(command, timeout_ms_).status;
     }
-    Status delete_extra_copies(const std::string& collection, uint64_t task,
-                               const Ids& ids) override {
-        GRAPE_ASSIGN(const uint64_t count,
-                     gateway::delete_extra_copies(host_, collection, task, ids));
+    Status delete_extra_copies(const std::string& collection, const Ids& ids) override {
+        GRAPE_ASSIGN(const uint64_t count, gateway::delete_extra_copies(host_, collection, ids));
         if (count == 0) return {};
         base::log(host_.options().logger, base::LogLevel::info,
                   base::cat(count, " points of '", collection,
@@ -44,10 +42,11 @@ Status Janitor::start() {
     return thread_.start("grape-janitor", [this] {
         HostSteps steps(host_, kUnavailableMs);
         const uint64_t silence_ms = host_.options().node.balance.repair_after_ms;
+        repair::RepairTimes times;
         std::string last_failure;
         while (closing_.wait(kPauseMs)) {
             const Status done =
-                base::catch_nomem([&] { return repair::clean_up(steps, silence_ms); });
+                base::catch_nomem([&] { return repair::clean_up(steps, times, silence_ms); });
             if (!done.ok() && done.message() != last_failure && host_.check_running().ok()) {
                 base::log(host_.options().logger, base::LogLevel::warning,
                           "cannot clean up after a request yet: " + done.message());

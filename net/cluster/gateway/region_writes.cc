@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <thread>
 
+#include "core/base/check.h"
 #include "core/base/nomem.h"
 #include "core/base/random.h"
 #include "net/cluster/gateway/reads.h"
@@ -42,7 +43,8 @@ class RegionWriter final : public repair::RegionSteps {
 
     Result<Located> look_for(const std::vector<PointId>& ids) override;
     Status touch(const Targets& copies) override;
-    Status erase(const Located& copies) override;
+    Status write_again(const Targets& points) override;
+    Result<Located> erase(const Located& copies) override;
     Result<std::shared_ptr<const Catalogue>> latest_catalogue() override {
         return shards_->context().host.latest_catalogue(kUnavailableMs);
     }
@@ -59,7 +61,8 @@ class RegionWriter final : public repair::RegionSteps {
     Result<Targets> choose_targets(const request::UpsertPoints& upsert, bool has_condition) const;
     // Returns the shards for a write that cannot move the point to the `wanted` region.
     Result<std::vector<size_t>> shards_with(const PointId& id, Regions::Region wanted) const;
-    Status send_upsert(const Sharded::Parts& parts, Targets targets, bool has_condition);
+    Sharded::Parts parts_for(const Targets& targets) const;
+    Status send_upsert(Targets targets, bool has_condition);
     Status write_by_filter(const request::RequestBody& body, const request::FilterPtr& filter,
                            Regions::Region region);
     // `parts_of` makes the parts from `found_`.
@@ -69,6 +72,7 @@ class RegionWriter final : public repair::RegionSteps {
     std::optional<Sharded> shards_;  // replaced after a split
     std::optional<reply::WriteReply>& sum_;
     Located found_;
+    const request::UpsertPoints* upsert_ = nullptr;
     uint64_t end_ms_ = 0;  // of the rounds
 };
 
@@ -159,28 +163,55 @@ Result<Targets> RegionWriter::choose_targets(const request::UpsertPoints& upsert
     return out;
 }
 
-Status RegionWriter::erase(const Located& copies) {
+Result<Located> RegionWriter::erase(const Located& copies) {
     std::map<size_t, std::map<uint64_t, std::vector<PointId>>> by_shard;
     for (const auto& [id, versions] : copies) {
         for (const auto& [region, version] : versions)
             by_shard[shard_in(region, id)][version].push_back(id);
     }
     Sharded::Parts parts;
-    for (auto& [number, by_version] : by_shard) {
+    for (const auto& [number, by_version] : by_shard) {
         request::BatchUpdate batch = {shards_->name(), {}};
-        for (auto& [version, ids] : by_version) {
+        for (const auto& [version, ids] : by_version) {
             batch.operations.emplace_back(
-                request::DeletePoints{shards_->name(), {std::move(ids), nullptr, version}});
+                request::DeletePoints{shards_->name(), {ids, nullptr, version}});
         }
         parts.emplace(number, std::move(batch));
     }
-    for (const host::ShardReply& each :
-         shards_->send(parts, shards_->context().consistency.write)) {
-        const Code code = each.status.code();
-        if (code == Code::retry) return shards_->context().wait_for_split();
-        if (code != Code::conflict) GRAPE_TRY(each.status);
+    const Sharded::Replies replies = shards_->send(parts, shards_->context().consistency.write);
+    Located erased;
+    auto reply = replies.begin();
+    for (const auto& [number, by_version] : by_shard) {
+        const Status& status = reply++->status;
+        if (status.code() == Code::retry) GRAPE_TRY(shards_->context().wait_for_split());
+        if (status.code() == Code::retry || status.code() == Code::conflict) continue;
+        GRAPE_TRY(status);
+        for (const auto& [version, ids] : by_version) {
+            for (const PointId& id : ids) erased[id][region_of(shards_->shard(number))] = version;
+        }
     }
-    return {};
+    return erased;
+}
+
+Sharded::Parts RegionWriter::parts_for(const Targets& targets) const {
+    const request::UpsertPoints empty = {
+        upsert_->collection, {}, upsert_->mode, upsert_->update_filter};
+    Sharded::Parts parts;
+    for (const request::PointInput& each : upsert_->points) {
+        const auto target = targets.find(each.id);
+        if (target == targets.end()) continue;
+        request::RequestBody& part =
+            parts.try_emplace(shard_in(target->second, each.id), empty).first->second;
+        std::get<request::UpsertPoints>(part).points.push_back(each);
+    }
+    if (parts.empty()) parts.emplace(0, empty);
+    return parts;
+}
+
+Status RegionWriter::write_again(const Targets& points) {
+    GRAPE_DCHECK(upsert_ != nullptr && shards_->context().idempotency_key.empty());
+    std::optional<reply::WriteReply> ignored;
+    return send_parts(*shards_, parts_for(points), ignored);
 }
 
 Status RegionWriter::touch(const Targets& copies) {
@@ -215,36 +246,26 @@ Status RegionWriter::write(const request::UpsertPoints& upsert) {
     }
     GRAPE_ASSIGN(found_, look_for(ids));
     GRAPE_ASSIGN(Targets targets, choose_targets(upsert, has_condition));
-    const request::UpsertPoints empty = {upsert.collection, {}, upsert.mode, upsert.update_filter};
-    Sharded::Parts parts;
-    for (const request::PointInput& each : upsert.points) {
-        const auto target = targets.find(each.id);
-        if (target == targets.end()) continue;
-        request::RequestBody& part =
-            parts.try_emplace(shard_in(target->second, each.id), empty).first->second;
-        std::get<request::UpsertPoints>(part).points.push_back(each);
-    }
-    if (parts.empty()) parts.emplace(0, empty);
+    upsert_ = &upsert;
     const Context& context = shards_->context();
     if (shards_->catalogue().format < 5 || is_staged(shards_->listed_name()))
-        return send_upsert(parts, std::move(targets), has_condition);
+        return send_upsert(std::move(targets), has_condition);
     repair::OwnTasks& tasks = context.host.own_tasks();
     repair::OwnTasks::Ticket ticket = tasks.share(shards_->catalogue(), shards_->name());
     if (ticket == nullptr) {
         GRAPE_ASSIGN(ticket,
                      context.host.begin_task(shards_->name(), false, context.timeout_ms(false)));
     }
-    Status sent =
-        base::catch_nomem([&] { return send_upsert(parts, std::move(targets), has_condition); });
+    Status sent = base::catch_nomem([&] { return send_upsert(std::move(targets), has_condition); });
     const bool may_have_written =
         sum_ || sent.code() == Code::unknown_outcome || sent.code() == Code::nomem;
     if (!sent.ok() && may_have_written) tasks.fail(ticket, ids);
     return sent;
 }
 
-Status RegionWriter::send_upsert(const Sharded::Parts& parts, Targets targets, bool has_condition) {
+Status RegionWriter::send_upsert(Targets targets, bool has_condition) {
     const uint64_t repairs = shards_->collection().repairs;
-    GRAPE_TRY(send_parts(*shards_, parts, sum_));
+    GRAPE_TRY(send_parts(*shards_, parts_for(targets), sum_));
     if (targets.empty()) return {};
     shards_->context().idempotency_key.clear();  // the next steps are safe to repeat
     const Status cleaned = repair::delete_old_copies(
@@ -374,7 +395,7 @@ Result<std::vector<PointId>> next_doubles(const Sharded& shards, request::Scroll
 }  // namespace
 
 // The empty write commits the entries that a failed upsert has left in the logs.
-Result<uint64_t> delete_extra_copies(host::Host& host, const std::string& collection, uint64_t task,
+Result<uint64_t> delete_extra_copies(host::Host& host, const std::string& collection,
                                      const std::optional<std::vector<PointId>>& ids) {
     constexpr uint64_t kPageIds = 65'536, kShardIdsMin = 256;
     Consistency consistency;
@@ -388,7 +409,7 @@ Result<uint64_t> delete_extra_copies(host::Host& host, const std::string& collec
     GRAPE_TRY(send_parts(shards, shards.to_all(request.body), ignored));
     const auto keep_first = [&](const std::vector<PointId>& some) {
         RegionWriter writer(shards, ignored);
-        return repair::keep_first_copies(writer, some, task);
+        return repair::keep_first_copies(writer, some);
     };
     if (ids) return keep_first(*ids);
     request::ScrollPoints scroll;

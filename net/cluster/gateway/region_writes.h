@@ -12,10 +12,9 @@ bool depends_on_regions(const request::RequestBody& body);
 // Adds the replies to `sum`.
 base::Status write_in_regions(const Sharded& shards, const request::RequestBody& body,
                               std::optional<reply::WriteReply>& sum);
-// Leaves one copy of each of these points, or else of all. The task must be abandoned. Returns the
+// Leaves one copy of each of these points, or else of all. Returns the
 // number of points that had several.
 base::Result<uint64_t> delete_extra_copies(host::Host& host, const std::string& collection,
-                                           uint64_t task,
                                            const std::optional<std::vector<payload::PointId>>& ids);
 
 }  // namespace grape::net::cluster::gateway

@@ -8,7 +8,7 @@ using base::Status;
 
 namespace {
 
-constexpr uint64_t kIdleMs = 10'000, kUpsertsSilenceMs = 5000;
+constexpr uint64_t kIdleMs = 10'000, kUpsertsSilenceMs = 5000, kLateWriteMs = 10'000;
 
 // The abandoned tasks of one collection.
 struct Repair {
@@ -35,7 +35,14 @@ bool governs_silent_node(const View& view, NodeId node, uint64_t silence_ms) {
            view.silence_ms(node) >= silence_ms;
 }
 
-Status run_repair(TaskSteps& steps, const std::string& collection, const Repair& wanted) {
+// A write of the failed upsert may still be on its way, so a task ends only after a second repair.
+Status run_repair(TaskSteps& steps, RepairTimes& times, const std::string& collection,
+                  const Repair& wanted) {
+    const uint64_t now_ms = steps.view()->now_ms;
+    const auto is_waiting = [&](const auto& each) {
+        return times.contains(each.first) && now_ms < times.at(each.first) + kLateWriteMs;
+    };
+    if (std::ranges::all_of(wanted.tasks, is_waiting)) return {};
     for (const auto& [key, task] : wanted.tasks) {
         const std::shared_ptr<const Catalogue> catalogue = steps.view()->catalogue;
         const auto known = catalogue->tasks.find(key);
@@ -44,14 +51,17 @@ Status run_repair(TaskSteps& steps, const std::string& collection, const Repair&
         if (set.code() == base::Code::not_found) return end(steps, key);
         GRAPE_TRY(set);
     }
-    GRAPE_TRY(steps.delete_extra_copies(collection, wanted.tasks.begin()->first, wanted.ids));
-    for (const auto& [key, task] : wanted.tasks) GRAPE_TRY(end(steps, key));
+    GRAPE_TRY(steps.delete_extra_copies(collection, wanted.ids));
+    for (const auto& each : wanted.tasks) {
+        times.try_emplace(each.first, now_ms);
+        if (!is_waiting(each)) GRAPE_TRY(end(steps, each.first));
+    }
     return {};
 }
 
 }  // namespace
 
-Status clean_up(TaskSteps& steps, uint64_t restore_silence_ms) {
+Status clean_up(TaskSteps& steps, RepairTimes& times, uint64_t restore_silence_ms) {
     const std::shared_ptr<const View> view = steps.view();
     if (!view->reaches_majority(kMetadataGroup)) return {};
     std::map<std::string, Repair> repairs;
@@ -79,10 +89,14 @@ Status clean_up(TaskSteps& steps, uint64_t restore_silence_ms) {
         if (!own.ids) wanted.ids.reset();
         if (wanted.ids) wanted.ids->insert(wanted.ids->end(), own.ids->begin(), own.ids->end());
     }
+    std::erase_if(times, [&repairs](const auto& time) {
+        return std::ranges::none_of(
+            repairs, [&time](const auto& each) { return each.second.tasks.contains(time.first); });
+    });
     Status first;
     for (const auto& [collection, wanted] : repairs) {
         if (!has_leaders(*view, collection)) continue;
-        const Status done = run_repair(steps, collection, wanted);
+        const Status done = run_repair(steps, times, collection, wanted);
         if (first.ok()) first = done;
     }
     return first;

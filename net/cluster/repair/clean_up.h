@@ -22,12 +22,14 @@ class TaskSteps {
     // Returns the status of the command.
     virtual base::Status change_catalogue(const Command& command) = 0;
     // Commits what failed upserts have left in the logs, and then runs keep_first_copies().
-    virtual base::Status delete_extra_copies(const std::string& collection, uint64_t task,
-                                             const Ids& ids) = 0;
+    virtual base::Status delete_extra_copies(const std::string& collection, const Ids& ids) = 0;
 };
 
+// By task: when this node first began a repair for it that succeeded.
+using RepairTimes = std::map<uint64_t, uint64_t>;
+
 // Must be called regularly. A restore is taken back when its node has been silent for this long.
-base::Status clean_up(TaskSteps& steps, uint64_t restore_silence_ms);
+base::Status clean_up(TaskSteps& steps, RepairTimes& times, uint64_t restore_silence_ms);
 // For a node that stops: no other node then has to check the points of its finished upserts.
 base::Status end_idle_tasks(TaskSteps& steps);
 

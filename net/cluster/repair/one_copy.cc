@@ -12,86 +12,130 @@ using payload::PointId;
 
 namespace {
 
-Status erase_others(RegionSteps& steps, const Located& found, const Targets& kept) {
+// Runs the rounds of an upsert, or of a janitor, which has noted nothing.
+class Rounds {
+  public:
+    Rounds(RegionSteps& steps, const Upsert& upsert);
+
+    // Deletes the copies that were found outside the kept regions.
+    Status erase_others(const Located& found, const Targets& kept);
+    Status leave_one_copy();
+
+  private:
+    // Forgets the points that need no further step.
+    void note(const Located& found);
+    Status keep_own_copies(const Located& found);
+    Status check_no_repair();
+
+    RegionSteps& steps_;
+    const Upsert& upsert_;
+    Targets own_;
+    Located old_;  // the noted copies in other regions whose data may be left, in any version
+    bool is_elsewhere_ = false;  // a point was only in other regions
+};
+
+Rounds::Rounds(RegionSteps& steps, const Upsert& upsert)
+    : steps_(steps), upsert_(upsert), own_(upsert.written) {
+    if (upsert.is_repeated) return;
+    old_ = upsert.noted;
+    for (const auto& [id, region] : own_) old_[id].erase(region);
+}
+
+Status Rounds::erase_others(const Located& found, const Targets& kept) {
     Located others;
     for (const auto& [id, region] : kept) {
         Versions versions = found.at(id);
         versions.erase(region);
         if (!versions.empty()) others[id] = std::move(versions);
     }
-    return others.empty() ? Status() : steps.erase(others);
+    if (others.empty()) return {};
+    GRAPE_ASSIGN(const Located erased, steps_.erase(others));
+    for (const auto& [id, versions] : erased) {
+        for (const auto& [region, version] : versions) old_[id].erase(region);
+    }
+    return {};
 }
 
-// A janitor may delete only copies that it has seen while its task was in the catalogue. Otherwise
-// check_no_repair() would not notice that.
-Status check_task(RegionSteps& steps, uint64_t key) {
-    GRAPE_ASSIGN(const auto now, steps.latest_catalogue());
-    const auto task = now->tasks.find(key);
-    if (task != now->tasks.end() && task->second.is_abandoned) return {};
-    return Status::make_conflict("another node has ended the task");
+void Rounds::note(const Located& found) {
+    std::erase_if(own_, [&](const auto& point) {
+        const Versions& versions = found.at(point.first);
+        Versions& old = old_[point.first];
+        std::erase_if(old, [&](const auto& each) { return !versions.contains(each.first); });
+        if (versions.contains(point.second)) return versions.size() == 1;
+        is_elsewhere_ |= !versions.empty();
+        return old.empty();
+    });
 }
 
-Status check_no_repair(RegionSteps& steps, const Upsert& upsert) {
-    GRAPE_ASSIGN(const auto now, steps.latest_catalogue());
-    const Collection* collection = now->find_collection(upsert.collection);
-    const auto is_repair = [&upsert](const auto& each) {
-        return each.second.is_abandoned && each.second.collection == upsert.collection;
+Status Rounds::keep_own_copies(const Located& found) {
+    Targets kept, lost;
+    for (const auto& [id, region] : own_) {
+        const auto is_kept = [this, wanted = region](const auto& each) {
+            return (each.first != wanted) == upsert_.yields;
+        };
+        if (found.at(id).contains(region)) {
+            kept[id] = std::ranges::find_if(found.at(id), is_kept)->first;
+        } else {
+            lost[id] = region;
+        }
+    }
+    if (!lost.empty() && !upsert_.yields) {
+        GRAPE_TRY(steps_.write_again(lost));
+        GRAPE_TRY(erase_others(found, lost));
+    }
+    if (upsert_.yields)
+        std::erase_if(own_, [&](const auto& each) { return lost.contains(each.first); });
+    const Status touched = kept.empty() ? Status() : steps_.touch(kept);
+    if (!touched.ok()) return touched.code() == base::Code::not_found ? Status() : touched;
+    return erase_others(found, kept);
+}
+
+// An upsert that cannot write again must know that no janitor has undone it.
+Status Rounds::check_no_repair() {
+    GRAPE_ASSIGN(const auto now, steps_.latest_catalogue());
+    const Collection* collection = now->find_collection(upsert_.collection);
+    const auto is_repair = [this](const auto& each) {
+        return each.second.is_abandoned && each.second.collection == upsert_.collection;
     };
-    if ((collection == nullptr || collection->repairs == upsert.repairs) &&
+    const uint64_t before = upsert_.is_repeated ? 0 : upsert_.repairs;
+    if ((collection == nullptr || collection->repairs == before) &&
         std::ranges::none_of(now->tasks, is_repair))
         return {};
-    return Status::make_busy("an earlier upsert was cleaned up meanwhile");
+    return Status::make_busy("a failed upsert was cleaned up meanwhile",
+                             upsert_.is_repeated ? "; use a new idempotency key" : "");
 }
 
-// `task` is 0 for an upsert. Returns whether something else has deleted one of the `own` copies.
-Result<bool> leave_one_copy(RegionSteps& steps, Targets own, bool yields, uint64_t task) {
-    bool has_lost_copy = false;
-    for (int round = 0; steps.begin_round(round); ++round) {
+Status Rounds::leave_one_copy() {
+    for (int round = 0; !own_.empty(); ++round) {
+        if (!steps_.begin_round(round))
+            return Status::make_busy("other writes change the same points");
         std::vector<PointId> ids;
-        for (const auto& [id, region] : own) ids.push_back(id);
-        GRAPE_ASSIGN(const Located found, steps.look_for(ids));
-        if (task != 0) GRAPE_TRY(check_task(steps, task));
-        std::erase_if(own, [&](const auto& each) {
-            const Versions& versions = found.at(each.first);
-            has_lost_copy |= !versions.contains(each.second) && !(yields && versions.empty());
-            return versions.size() <= 1 || !versions.contains(each.second);
-        });
-        if (own.empty()) return has_lost_copy;
-        Targets kept;
-        for (const auto& [id, region] : own) {
-            const auto is_kept = [yields, wanted = region](const auto& each) {
-                return (each.first != wanted) == yields;
-            };
-            kept[id] = std::ranges::find_if(found.at(id), is_kept)->first;
-        }
-        const Status touched = steps.touch(kept);
-        if (touched.code() == base::Code::not_found) continue;
-        GRAPE_TRY(touched);
-        GRAPE_TRY(erase_others(steps, found, kept));
+        for (const auto& [id, region] : own_) ids.push_back(id);
+        GRAPE_ASSIGN(const Located found, steps_.look_for(ids));
+        note(found);
+        GRAPE_TRY(keep_own_copies(found));
     }
-    return Status::make_busy("other writes change the same points");
+    return is_elsewhere_ && (upsert_.yields || upsert_.is_repeated) ? check_no_repair() : Status();
 }
 
 }  // namespace
 
 Status delete_old_copies(RegionSteps& steps, const Upsert& upsert) {
     GRAPE_DCHECK(upsert.written.size() <= upsert.noted.size());
-    if (!upsert.is_repeated) GRAPE_TRY(erase_others(steps, upsert.noted, upsert.written));
-    GRAPE_ASSIGN(const bool has_lost_copy, leave_one_copy(steps, upsert.written, upsert.yields, 0));
-    return has_lost_copy ? check_no_repair(steps, upsert) : Status();
+    Rounds rounds(steps, upsert);
+    if (!upsert.is_repeated) GRAPE_TRY(rounds.erase_others(upsert.noted, upsert.written));
+    return rounds.leave_one_copy();
 }
 
-Result<uint64_t> keep_first_copies(RegionSteps& steps, const std::vector<PointId>& ids,
-                                   uint64_t task) {
-    GRAPE_DCHECK(task != 0);
+Result<uint64_t> keep_first_copies(RegionSteps& steps, const std::vector<PointId>& ids) {
     if (ids.empty()) return 0;
     GRAPE_ASSIGN(const Located found, steps.look_for(ids));
-    Targets kept;
+    Upsert kept;
     for (const auto& [id, versions] : found) {
-        if (versions.size() > 1) kept[id] = versions.begin()->first;
+        if (versions.size() > 1) kept.written[id] = versions.begin()->first;
     }
-    if (!kept.empty()) GRAPE_TRY(leave_one_copy(steps, kept, false, task).status());
-    return kept.size();
+    GRAPE_TRY(Rounds(steps, kept).leave_one_copy());
+    return kept.written.size();
 }
 
 }  // namespace grape::net::cluster::repair

@@ -6,9 +6,11 @@
 // Invariant: a copy is deleted only after a later one was written. So concurrent upserts never
 // delete all copies, and a failed one leaves too many rather than too few.
 //
+// Any other writer may delete the new copy and keep an old one. So an upsert succeeds only when the
+// noted copies are gone, and writes again if it needs that to delete them.
+//
 // Upserts run within a task of the catalogue. If one fails, that task is abandoned, and a janitor
-// deletes the extra copies. It cannot tell which is newer, so an upsert that loses its own copy
-// meanwhile does not report success.
+// deletes the extra copies. It cannot tell which is newer.
 // Thread-safe: the functions wait, and keep their state in the arguments.
 #pragma once
 
@@ -32,9 +34,11 @@ class RegionSteps {
     virtual base::Result<Located> look_for(const std::vector<payload::PointId>& ids) = 0;
     // Gives these copies later versions. Returns Code::not_found if one is missing.
     virtual base::Status touch(const Targets& copies) = 0;
-    // Deletes these copies. A shard in which one has another version deletes none, without an
-    // error.
-    virtual base::Status erase(const Located& copies) = 0;
+    // Repeats the upsert for these points.
+    virtual base::Status write_again(const Targets& points) = 0;
+    // Returns the copies that it has deleted. A shard in which one has another version deletes
+    // none.
+    virtual base::Result<Located> erase(const Located& copies) = 0;
     virtual base::Result<std::shared_ptr<const Catalogue>> latest_catalogue() = 0;
     // Waits for a random time, except in round 0. Returns false if the time since that one is over.
     virtual bool begin_round(int round) = 0;
@@ -53,9 +57,8 @@ struct Upsert {
 
 // After an error, old copies may stay instead of the written ones.
 base::Status delete_old_copies(RegionSteps& steps, const Upsert& upsert);
-// Keeps the copies that reads by id return. The task must be abandoned. Returns the number of
-// points that had several.
+// Keeps the copies that reads by id return. Returns the number of points that had several.
 base::Result<uint64_t> keep_first_copies(RegionSteps& steps,
-                                         const std::vector<payload::PointId>& ids, uint64_t task);
+                                         const std::vector<payload::PointId>& ids);
 
 }  // namespace grape::net::cluster::repair
