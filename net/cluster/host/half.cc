@@ -1,10 +1,12 @@
 #include "net/cluster/host/half.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "core/base/check.h"
 #include "core/base/checksum.h"
+#include "core/engine/snapshot/vector_model.h"
 
 namespace grape::net::cluster::host {
 
@@ -28,6 +30,22 @@ bool Half::contains(const payload::PointId& id) const {
     return slot >= first_slot_ && slot < end_slot_;
 }
 
+// A vector remembers the model and the options of its first text, even if the point is skipped.
+template <typename Operation>
+void Half::add_first_texts(const Operation& operation,
+                           std::vector<request::PointInput>& out) const {
+    if constexpr (requires { operation.points; }) {
+        std::set<std::string_view> names;
+        for (const request::PointInput& point : operation.points) {
+            const auto is_first_text = [&names](const request::NamedVector& each) {
+                return engine::snapshot::model_of(each.data) && names.insert(each.name).second;
+            };
+            if (std::ranges::count_if(point.vectors, is_first_text) != 0 && !contains(point.id))
+                out.push_back({point.id, point.vectors, ""});
+        }
+    }
+}
+
 // Each operation treats each point by itself, so its result for the others does not matter.
 request::BatchUpdate Half::part_of(request::RequestBody write,
                                    const std::string& collection) const {
@@ -49,7 +67,13 @@ request::BatchUpdate Half::part_of(request::RequestBody write,
                           [this](const auto& id) { return !contains(id); });
         }
     };
-    for (request::PointOperation& each : out.operations) std::visit(narrow, each);
+    for (request::PointOperation& each : std::exchange(out.operations, {})) {
+        request::UpsertPoints texts = {collection, {}, request::UpdateMode::update_only};
+        std::visit([&](const auto& operation) { add_first_texts(operation, texts.points); }, each);
+        if (!texts.points.empty()) out.operations.emplace_back(std::move(texts));
+        std::visit(narrow, each);
+        out.operations.push_back(std::move(each));
+    }
     return out;
 }
 

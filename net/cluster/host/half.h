@@ -68,6 +68,10 @@ class Half {
     const GroupId child;  // of the split
 
   private:
+    // Adds the points of the other half that are the first in the operation to have a text.
+    template <typename Operation>
+    void add_first_texts(const Operation& operation, std::vector<request::PointInput>& out) const;
+
     const uint32_t first_slot_, end_slot_;
     const uint64_t bytes_max_;  // of the waiting changes
     const std::function<void()> wake_;

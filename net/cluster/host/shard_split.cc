@@ -77,7 +77,6 @@ void ShardData::end_halves(const Status& reason) {
     for (const std::shared_ptr<Half>& each : std::exchange(halves_, {})) each->fail(reason);
 }
 
-// A vector remembers the model of its first text, which only one half may have got.
 Result<std::pair<uint64_t, std::string>> ShardData::summary() const {
     const std::shared_ptr<const Open> open = current();
     GRAPE_ASSIGN(auto info,
@@ -120,7 +119,7 @@ Status ShardData::repeat(const Half& half, const Half::Change& change) {
     if (change.end) {
         GRAPE_ASSIGN(const auto own, summary());
         if (own.second != change.end->second)
-            return Status::make_conflict("a vector has got its first text during the copy");
+            return Status::make_internal("a half has other settings than its shard");
         const request::Request none = {request::BatchUpdate{open->collection, {}}, {}};
         GRAPE_TRY(database.write_version(none, change.end->first).status());
     } else if (change.command != nullptr) {
