@@ -70,7 +70,7 @@ struct Job {
         // Replaces the data by that on `node`, even if that is older. Ends with Synced, whose index
         // is 0 if the data has stayed.
         renew,
-        read,    // runs `request`; ends with Answered
+        read,    // runs `request`, which may be null; ends with Answered
         cancel,  // makes the read of `call` end soon
     };
 
@@ -104,6 +104,7 @@ struct Stored {
     Batch batch;
 };
 
+// If an entry fails, this reports those before it. They come again with the repeated job.
 struct Applied {
     ReplicaKey replica;
     uint64_t first_index = 0;
@@ -165,7 +166,7 @@ struct Forget {
 // The host sends this once per second.
 struct Used {
     Usage usage;
-    std::map<GroupId, uint64_t> busy_us = {};
+    std::map<GroupId, uint64_t> busy_us = {}, fetched_bytes = {};  // as in ReplicaReport
 };
 
 // The process will end when View::has_stopped is set.

@@ -22,6 +22,7 @@ enum class Level : uint8_t {
     linearizable,  // a read uses a state that includes all acknowledged writes
     logged,        // only asks for the last index in the log of a replica (witnesses.h)
     cancelled,     // only ends the read with the same call; there is no answer
+    shown,         // only asks for the last index that a replica may have shown (router.h)
 };
 
 inline bool is_write(Level level) {
@@ -46,7 +47,7 @@ struct Attempt {
     CallId call = 0;
     Level level = Level::quorum;
     // For a write, a committed index up to which the log does not contain the call. For
-    // Level::session, the index that the state must include.
+    // Level::session, the index that the state must include. For Level::shown, Shard::epoch.
     uint64_t index = 0;
     raft::Data request = nullptr;  // a read without one only waits for its level
     Detour detour = {};
@@ -61,6 +62,7 @@ struct Answer {
         too_old,    // the same, because the leader has forgotten the calls after Attempt::index
         uncertain,  // the write may be applied, but this replica cannot report it
         logged,     // for Level::logged
+        shown,      // for Level::shown
     };
 
     GroupId group = 0;
@@ -93,6 +95,7 @@ struct ReplicaReport {
     // failed to make them.
     GroupId halved_for = 0;
     bool cannot_halve = false;
+    uint64_t fetched_bytes = 0;  // by all of its attempts in this process
 
     bool operator==(const ReplicaReport&) const = default;
 };

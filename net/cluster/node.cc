@@ -212,6 +212,7 @@ void Node::follow_catalogue(StoredNode& stored) {
             with_replica(key_of(group),
                          [id = shard.arbiter](Replica& own) { own.set_arbiter(id); });
         }
+        replicas_.at(group).note_plan(shard);
     }
 }
 
@@ -234,27 +235,36 @@ void Node::add_replica(GroupId group, const Shard& shard, StoredNode& stored) {
     if (is_new && shard.parent != 0) newborn_[group] = false;
 }
 
-// Returns whether a working member is new, or so far behind that it must fetch the data.
-bool Node::waits_for_copy(GroupId group, const raft::Group& leader) const {
-    if (group == kMetadataGroup || !leader.is_leader()) return false;
-    const raft::Log& log = leader.log();
-    return std::ranges::any_of(log.configuration().members, [&](const raft::Member& each) {
-        return (!each.is_voter || leader.match_index(each.id) < log.snapshot().index) &&
-               view_.takes_writes(group, each.id);
-    });
+// Returns nothing unless a living member is new, or so far behind that it must fetch the data.
+// Otherwise returns a number that changes while they get on. Older versions do not report that.
+std::optional<uint64_t> Node::copy_progress(GroupId group, const raft::Group& leader) const {
+    std::optional<uint64_t> sum;
+    if (group == kMetadataGroup || !leader.is_leader()) return sum;
+    for (const raft::Member& each : leader.log().configuration().members) {
+        const ReplicaReport* report = view_.report_of(group, each.id);
+        if (report == nullptr || !view_.is_alive(node_of(each.id)) ||
+            (each.is_voter && leader.match_index(each.id) >= leader.log().snapshot().index))
+            continue;
+        const bool is_trusted = view_.catalogue->format < 5 && !report->is_stalled;
+        sum =
+            sum.value_or(0) + (is_trusted ? view_.now_ms : report->fetched_bytes + report->applied);
+    }
+    return sum;
 }
 
 void Node::limit_logs() {
     uint64_t log_bytes = 0;
     const Replica* largest = nullptr;
-    std::vector<Replica*> waiting;
+    std::vector<std::pair<Replica*, uint64_t>> waiting;
     for (auto& [group, each] : replicas_) {
         log_bytes += each.log_bytes() - std::min(each.log_bytes(), 2 * options_.log.kept_bytes);
         if (largest == nullptr || each.log_bytes() > largest->log_bytes()) largest = &each;
         if (each.is_asleep()) continue;
-        waits_for_copy(group, each.group()) ? waiting.push_back(&each) : each.pace_writes(0);
+        const std::optional<uint64_t> progress = copy_progress(group, each.group());
+        progress ? waiting.push_back({&each, *progress}) : each.pace_writes(0, 0);
     }
-    for (Replica* each : waiting) each->pace_writes(options_.log.total_bytes / waiting.size());
+    for (const auto& [each, progress] : waiting)
+        each->pace_writes(options_.log.total_bytes / waiting.size(), progress);
     if (log_bytes <= options_.log.total_bytes) return;
     const ReplicaReport report = largest->report();
     with_replica({report.group, report.id}, [](Replica& replica) { replica.shrink_log(); });
@@ -366,10 +376,7 @@ void Node::handle(Stop) {
 void Node::handle(const Used& used) {
     has_news_ |= used.usage.is_short != usage_.is_short;
     usage_ = used.usage;
-    for (auto& [group, replica] : replicas_) {
-        const auto found = used.busy_us.find(group);
-        replica.set_busy(found == used.busy_us.end() ? 0 : found->second);
-    }
+    for (auto& [group, replica] : replicas_) replica.handle(used);
 }
 
 void Node::handle(Call call) {

@@ -71,7 +71,7 @@ class Node {
     void adopt(Catalogue catalogue);
     void follow_catalogue(StoredNode& stored);
     void add_replica(GroupId group, const Shard& shard, StoredNode& stored);
-    bool waits_for_copy(GroupId group, const raft::Group& leader) const;
+    std::optional<uint64_t> copy_progress(GroupId group, const raft::Group& leader) const;
     void limit_logs();
     bool is_time_for_sleepers();
     void check_data(GroupId group, Replica& replica) const;

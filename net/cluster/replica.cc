@@ -37,7 +37,8 @@ Replica::Replica(GroupId id, raft::Group group, uint64_t applied, const LogLimit
       dispatched_(applied),
       applied_(applied),
       synced_(applied),
-      first_applied_(applied) {
+      first_applied_(applied),
+      once_shown_(std::max(applied, group_.log().last_index())) {
     const raft::Log& log = group_.log();
     for (uint64_t index = log.snapshot().index + 1; index <= log.last_index(); ++index) {
         note_entries(index, std::span(&log.at(index), 1));
@@ -84,6 +85,13 @@ void Replica::set_arbiter(ReplicaId arbiter) {
     if (is_arbiter()) is_faulty_ = false;
     // A crash may have undone the change of the catalogue for which the data was fetched.
     if (was_arbiter && !is_arbiter()) dispatched_ = applied_ = synced_ = first_applied_;
+}
+
+void Replica::note_plan(const Shard& shard) {
+    const std::optional<uint64_t> epoch =
+        shard.is_moving ? std::nullopt : std::optional(shard.epoch);
+    if (std::exchange(settled_epoch_, epoch) != epoch)
+        once_shown_ = std::max(once_shown_, group_.log().last_index());
 }
 
 void Replica::overtake(NodeId source) {
@@ -134,14 +142,23 @@ void Replica::tick() {
     compact(needed, limits_.kept_bytes);
 }
 
-void Replica::pace_writes(uint64_t log_bytes_max) {
+void Replica::pace_writes(uint64_t log_bytes_max, uint64_t progress) {
+    if (paced_bytes_ == 0 || progress != copy_progress_) copy_moved_ms_ = now_ms();
     paced_bytes_ = log_bytes_max;
+    copy_progress_ = progress;
     if (log_bytes_max == 0) next_write_us_ = failed_pacings_ = 0;
 }
 
-// Most copies end before the log has grown that much.
+// The factor covers making and verifying the copy.
+uint64_t Replica::expected_copy_ms() const {
+    return std::max(kCopyMsMin, 3 * measured_.bytes * 1000 / limits_.copied_bytes_per_s)
+           << failed_pacings_;
+}
+
+// Most copies end before the log has grown that much. Making and verifying one show no progress.
 bool Replica::is_pacing() const {
-    return paced_bytes_ != 0 && failed_pacings_ < kPacingsMax && log_bytes() > paced_bytes_ / 4;
+    return paced_bytes_ != 0 && failed_pacings_ < kPacingsMax && log_bytes() > paced_bytes_ / 4 &&
+           now_ms() < copy_moved_ms_ + expected_copy_ms();
 }
 
 bool Replica::has_room_for_write() const {
@@ -152,19 +169,19 @@ bool Replica::has_room_for_write() const {
 
 void Replica::charge_write(uint64_t bytes) {
     if (!is_pacing()) return;
-    // The factor covers making and verifying the copy.
-    const uint64_t expected_ms = 3 * measured_.bytes * 1000 / limits_.copied_bytes_per_s;
-    const uint64_t copy_ms = std::max(kCopyMsMin, expected_ms) << failed_pacings_;
     const double share = static_cast<double>(bytes) / static_cast<double>(paced_bytes_);
-    next_write_us_ =
-        std::max(next_write_us_, now_ms() * 1000) +
-        static_cast<uint64_t>(std::min(share, 1.0) * static_cast<double>(copy_ms * 1000));
+    next_write_us_ = std::max(next_write_us_, now_ms() * 1000) +
+                     static_cast<uint64_t>(std::min(share, 1.0) *
+                                           static_cast<double>(expected_copy_ms() * 1000));
 }
 
+// A copy that has not moved since the last failure does not count again.
 void Replica::shrink_log() {
-    const bool was_pacing = is_pacing();
+    const bool was_long = paced_bytes_ != 0 && log_bytes() > paced_bytes_ / 4;
     compact(group_.log().last_index(), limits_.kept_bytes);
-    if (was_pacing && !is_pacing()) ++failed_pacings_;
+    if (!was_long || log_bytes() > paced_bytes_ / 4 || copy_moved_ms_ <= outrun_ms_) return;
+    failed_pacings_ = std::min(failed_pacings_ + 1, kPacingsMax);
+    outrun_ms_ = now_ms();
 }
 
 void Replica::compact(uint64_t index_max, uint64_t kept_bytes) {
@@ -246,9 +263,12 @@ void Replica::start_applying() {
 void Replica::handle(const Applied& event) {
     const auto& [replica, first_index, results, is_frozen] = event;
     is_frozen_ = is_frozen;
-    progressed_ms_ = now_ms_;
-    for (size_t i = 0; i < results.size(); ++i) calls_.set_result(first_index + i, results[i]);
-    applied_ = std::max(applied_, first_index + results.size() - 1);
+    for (size_t i = 0; i < results.size(); ++i) {
+        if (results[i] != nullptr) calls_.set_result(first_index + i, results[i]);
+    }
+    const uint64_t last = first_index + results.size() - 1;
+    if (last > applied_) progressed_ms_ = now_ms_;
+    applied_ = std::max(applied_, last);
     dispatched_ = std::max(dispatched_, applied_);
 }
 
@@ -256,6 +276,7 @@ void Replica::handle(const Synced& event) {
     const auto& [replica, index, ends_fetch] = event;
     GRAPE_DCHECK(!is_renewing_ || is_fetching_);
     if (ends_fetch && std::exchange(is_renewing_, false) && index != 0) {
+        once_shown_ = std::max(once_shown_, dispatched_);
         synced_ = applied_ = dispatched_ = 0;
         is_faulty_ = false;
         measured_ = {};
@@ -269,8 +290,14 @@ void Replica::handle(const Synced& event) {
         next_fetch_ms_ = now_ms() + kFetchPauseMs;
 }
 
+void Replica::handle(const Used& event) {
+    busy_us_ = event.busy_us.contains(id_) ? event.busy_us.at(id_) : 0;
+    if (event.fetched_bytes.contains(id_)) fetched_bytes_ = event.fetched_bytes.at(id_);
+}
+
 void Replica::attempt(NodeId from, const Attempt& attempt) {
     if (attempt.level == Level::cancelled) return cancel_read(attempt.call);
+    if (attempt.level == Level::shown) return look_at_data(from, attempt);
     is_write(attempt.level) ? start_write(from, attempt) : start_read(from, attempt);
 }
 
@@ -340,6 +367,15 @@ void Replica::start_read(NodeId from, const Attempt& attempt) {
     reads_.push_back(std::move(read));
 }
 
+// Reads can see an entry before the event Applied reports it, so only the data knows the answer.
+void Replica::look_at_data(NodeId from, const Attempt& attempt) {
+    if (settled_epoch_ != attempt.index || id_ == kMetadataGroup || !has_data() || is_faulty_)
+        return;
+    const Reading look = {from, std::max(applied_, once_shown_), Answer::Kind::shown};
+    if (running_reads_.try_emplace(attempt.call, look).second)
+        out_.jobs.push_back({.kind = Job::Kind::read, .replica = key(), .call = attempt.call});
+}
+
 bool Replica::continue_read(Waiting& read) {
     const CallId call = read.attempt.call;
     if (read.ticket != 0 && read.ticket <= group_.confirmed_ticket()) {
@@ -353,7 +389,7 @@ bool Replica::continue_read(Waiting& read) {
         answer(read.from, call, Answer::Kind::refused);
     } else if (read.attempt.request == nullptr || id_ == kMetadataGroup) {
         answer(read.from, call, Answer::Kind::done, applied_);
-    } else if (running_reads_.try_emplace(call, read.from, applied_).second) {
+    } else if (running_reads_.try_emplace(call, Reading{read.from, applied_}).second) {
         out_.jobs.push_back({.kind = Job::Kind::read,
                              .replica = key(),
                              .call = call,
@@ -365,8 +401,8 @@ bool Replica::continue_read(Waiting& read) {
 void Replica::handle(Answered event) {
     const auto running = running_reads_.extract(event.call);
     if (running.empty()) return;
-    const auto [from, index] = running.mapped();
-    const Answer::Kind kind = event.result == nullptr ? Answer::Kind::refused : Answer::Kind::done;
+    const auto [from, index, wanted] = running.mapped();
+    const Answer::Kind kind = event.result == nullptr ? Answer::Kind::refused : wanted;
     answer(from, event.call, kind, std::max(index, event.index), std::move(event.result));
 }
 
@@ -389,7 +425,8 @@ ReplicaReport Replica::report() const {
             .busy_us = busy_us_,
             .is_faulty = is_faulty_,
             .halved_for = halved_.child,
-            .cannot_halve = halved_.has_failed};
+            .cannot_halve = halved_.has_failed,
+            .fetched_bytes = fetched_bytes_};
 }
 
 }  // namespace grape::net::cluster

@@ -54,8 +54,9 @@ class Replica {
     // Compacts the log up to the index, or as far as that is possible yet.
     void handle(const Forget& event) { compact(event.index, 0); }
     // Slows writes down, so that the log stays within this size while a member fetches the data.
-    // The copy would otherwise be too old when it arrives. 0 ends that.
-    void pace_writes(uint64_t log_bytes_max);
+    // The copy would otherwise be too old when it arrives. 0 ends that. It pauses while
+    // `progress` stays the same.
+    void pace_writes(uint64_t log_bytes_max, uint64_t progress);
     // Compacts the log even if other members still need its entries.
     void shrink_log();
     void set_rest(Rest rest);
@@ -64,6 +65,8 @@ class Replica {
     // Names the arbiter of the group, or none. An arbiter has no data: its entries count as applied
     // at once. It may become an ordinary replica, but not the reverse.
     void set_arbiter(ReplicaId arbiter);
+    // Must be called with each catalogue.
+    void note_plan(const Shard& shard);
     // For an arbiter: the other replicas have applied the entries up to this one.
     void set_unneeded(uint64_t index) { unneeded_ = index; }
     // Fetches the data of a replica that has got further, if this one has long been stalled.
@@ -73,7 +76,7 @@ class Replica {
     // `sound` are the other voters that are not known to be faulty. While there are any, a faulty
     // replica answers no reads, and tries to renew its data from one of those that are `alive`.
     void set_sound(const Replicas& sound, const Replicas& alive);
-    void set_busy(uint64_t busy_us) { busy_us_ = busy_us; }
+    void handle(const Used& event);
 
     raft::Group& group() { return group_; }
     const raft::Group& group() const { return group_; }
@@ -107,14 +110,22 @@ class Replica {
         uint64_t end_ms = 0;
     };
 
+    struct Reading {
+        NodeId from = 0;
+        uint64_t index = 0;  // that was applied when it began
+        Answer::Kind kind = Answer::Kind::done;
+    };
+
     uint64_t now_ms() const { return now_ms_; }
     ReplicaKey key() const { return {id_, group_.id()}; }
+    uint64_t expected_copy_ms() const;
     bool is_pacing() const;
     bool has_room_for_write() const;
     void charge_write(uint64_t bytes);
     void start_write(NodeId from, const Attempt& attempt);
     void cancel_read(CallId call);
     void start_read(NodeId from, const Attempt& attempt);
+    void look_at_data(NodeId from, const Attempt& attempt);
     // These two return false if the call must go on waiting.
     bool continue_write(const Waiting& write);
     bool continue_read(Waiting& read);
@@ -139,6 +150,10 @@ class Replica {
     // Indexes: the last one that was passed to a job, that was applied, and that is durably so.
     uint64_t dispatched_, applied_, synced_;
     const uint64_t first_applied_;
+    // Clients may have seen this entry in data that is gone: that of an earlier process, from
+    // before a renewal, or of a replica that has left.
+    uint64_t once_shown_;
+    std::optional<uint64_t> settled_epoch_;  // missing while the shard moves
     ReplicaId arbiter_ = 0;
     uint64_t unneeded_ = 0, next_overtake_ms_ = 0;
     uint64_t last_step_index_ = 0;  // no step of a split is in the log after it
@@ -147,12 +162,13 @@ class Replica {
     bool is_syncing_ = false, is_fetching_ = false, is_stalled_ = false;
     bool is_faulty_ = false, has_sound_voter_ = true, is_renewing_ = false;
     uint64_t fetches_ = 0, next_fetch_ms_ = 0;
-    uint64_t fork_expected_until_ms_ = 0, busy_us_ = 0;
+    uint64_t fork_expected_until_ms_ = 0, busy_us_ = 0, fetched_bytes_ = 0;
     uint64_t announced_ = 0;  // the last commit index that the members were told at once
-    uint64_t paced_bytes_ = 0, next_write_us_ = 0;
+    uint64_t paced_bytes_ = 0, next_write_us_ = 0, copy_progress_ = 0, copy_moved_ms_ = 0;
     uint32_t failed_pacings_ = 0;  // after which the log had to be compacted all the same
+    uint64_t outrun_ms_ = 0;       // when that last happened
     std::list<Waiting> writes_, reads_;
-    std::map<CallId, std::pair<NodeId, uint64_t>> running_reads_;  // the caller, the index
+    std::map<CallId, Reading> running_reads_;
     std::vector<CallId> cancelled_;  // the last ones; a large attempt can arrive after its end
     Measurement measured_;
 };

@@ -16,6 +16,7 @@ constexpr uint64_t kUnacceptedReadMs = 15'000;
 constexpr size_t kReadTargetsMax = 2;
 constexpr uint64_t kRedirectsMax = 4;  // further ones wait for the next tick
 constexpr uint64_t kBusyPercent = 70, kSparePercentMin = 20;
+constexpr uint64_t kNoAnswer = UINT64_MAX;
 
 }  // namespace
 
@@ -50,6 +51,10 @@ void Router::receive(NodeId from, const Answer& answer) {
     const auto found = running_.find(answer.call);
     if (found == running_.end() || found->second.call.group != answer.group) return;
     Running& running = found->second;
+    if (answer.kind == Answer::Kind::shown) {
+        if (note_shown(running, from, answer.index) && !advance(running)) running_.erase(found);
+        return;
+    }
     const Level level = running.call.level;
     note(answer.group, answer.leader, level == Level::async ? 0 : answer.index);
     if (answer.kind == Answer::Kind::done) {
@@ -183,6 +188,33 @@ void Router::send_read(Running& running, const Shard& shard) {
         targets.push_back(to);
     // An earlier attempt may be lost. A replica ignores one that is still running.
     for (const NodeId each : targets) send(running, each);
+    if (running.call.level == Level::linearizable && view_.is_stuck(running.call.group))
+        ask_what_was_shown(running, shard);
+}
+
+// An answer does not name its epoch, so a call asks only within one.
+void Router::ask_what_was_shown(Running& running, const Shard& shard) {
+    if (running.shown.empty()) {
+        running.epoch = shard.epoch;
+        for (const NodeId each : nodes_of(shard.settled)) running.shown[each] = kNoAnswer;
+    }
+    const Call& call = running.call;
+    for (const auto& [node, index] : running.shown) {
+        if (index == kNoAnswer)
+            out_.messages.emplace_back(node,
+                                       Attempt{call.group, call.id, Level::shown, running.epoch});
+    }
+}
+
+bool Router::note_shown(Running& running, NodeId from, uint64_t index) const {
+    if (running.call.level != Level::linearizable || !running.shown.contains(from)) return false;
+    running.shown[from] = index;
+    for (const auto& [node, each] : running.shown) index = std::max(index, each);
+    if (index == kNoAnswer) return false;
+    running.call.level = Level::session;
+    running.call.index = index;
+    running.next_attempt_ms = view_.now_ms;
+    return true;
 }
 
 // Takes the replicas in turn. Skips dead ones and those without data, unless there is no other

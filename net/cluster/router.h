@@ -1,6 +1,9 @@
 // Router: takes the calls of this node to the replicas that can run them, and repeats attempts
 // until one succeeds or the time is over. A write goes to the leader. A read goes to one replica,
 // if possible the local one, and also to a second one if the first is slow.
+//
+// A shard is *stuck* if no replica can apply a committed entry. A linearizable read then asks all
+// of them for the last entry that they may have shown to any client, and waits only for that one.
 // Not thread-safe: belongs to its node.
 #pragma once
 
@@ -42,12 +45,18 @@ class Router {
         uint64_t open_attempts = 0;   // of a write: those that may have had an effect
         uint64_t redirects = 0;       // since the last tick
         bool is_split = false;        // other shards get the writes that this one has applied
+        // For a stuck shard: the answers for Level::shown, and the epoch that they are for.
+        std::map<NodeId, uint64_t> shown;
+        uint64_t epoch = 0;
     };
 
     // Returns false if the call has ended.
     bool advance(Running& running);
     void send_write(Running& running, const Shard& shard);
     void send_read(Running& running, const Shard& shard);
+    void ask_what_was_shown(Running& running, const Shard& shard);
+    // Returns whether that was the last answer.
+    bool note_shown(Running& running, NodeId from, uint64_t index) const;
     NodeId next_node(Running& running, const Shard& shard) const;
     void send(const Running& running, NodeId to);
     void end_reads(const Running& running);

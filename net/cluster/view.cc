@@ -135,12 +135,14 @@ bool View::takes_writes(GroupId group, ReplicaId replica) const {
 }
 
 Replicas View::successors(GroupId group) const {
-    Replicas out = catalogue->shards.at(group).wanted;
-    std::erase_if(out, [&](ReplicaId each) {
+    const Shard& shard = catalogue->shards.at(group);
+    const auto cannot_lead = [&](ReplicaId each) {
         return node_of(each) == self || !takes_writes(group, each) ||
                report_of(group, each)->is_faulty || report_of(group, each)->applied == 0 ||
                report_from(node_of(each)).is_avoided();
-    });
+    };
+    Replicas out = std::ranges::all_of(shard.wanted, cannot_lead) ? shard.settled : shard.wanted;
+    std::erase_if(out, cannot_lead);
     return out;
 }
 
@@ -170,6 +172,19 @@ bool View::refuses_writes(GroupId group) const {
                return is_unknown ? is_alive(node_of(each))
                                  : takes_writes(group, each) && report_of(group, each)->is_voter;
            });
+}
+
+bool View::is_stuck(GroupId group) const {
+    const Shard& shard = catalogue->shards.at(group);
+    if (catalogue->format < 5 || shard.is_moving) return false;
+    uint64_t commit = 0, applied = 0;
+    for (const ReplicaId each : shard.settled) {
+        const ReplicaReport* report = report_of(group, each);
+        if (report == nullptr || !report->is_stalled) return false;
+        commit = std::max(commit, report->commit);
+        applied = std::max(applied, report->applied);
+    }
+    return applied < commit;
 }
 
 bool View::outvotes(GroupId group, const Measurement& measured) const {

@@ -57,7 +57,8 @@ struct View {
     NodeId ahead_of(GroupId group, uint64_t index) const;
     // Returns whether the replica is alive, and has reported that it is not stalled.
     bool takes_writes(GroupId group, ReplicaId replica) const;
-    // Returns the wanted voters of other nodes that should lead rather than this one.
+    // Returns the voters of other nodes that should lead rather than this one: the wanted ones, or
+    // else those that a move will remove.
     Replicas successors(GroupId group) const;
     // Returns the room for a write that a majority of the voters has; 0: not known.
     uint64_t room_bytes(GroupId group) const;
@@ -65,6 +66,8 @@ struct View {
     bool has_stalled(GroupId group) const;
     // Returns whether that is so, and no other voter may take writes.
     bool refuses_writes(GroupId group) const;
+    // Returns whether all replicas are stalled before a committed entry, and none is moving.
+    bool is_stuck(GroupId group) const;
     // Returns whether a majority of the voters has reported the same other data for this index.
     bool outvotes(GroupId group, const Measurement& measured) const;
     // Returns whether a replica is faulty, or two have reported different data for the same index.

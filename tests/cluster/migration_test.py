@@ -123,6 +123,22 @@ def async_writes_and_sessions_survive_splits(folder):
         wait_until(lambda: cluster.ids() == written, 20)
 
 
+def a_split_outlasts_the_first_text_of_a_vector(folder):
+    def text(words):
+        return {"text": words, "model": "qdrant/bm25", "options": {"language": "german"}}
+
+    with Cluster(folder) as cluster:
+        cluster.create(sparse_vectors={"words": {}})
+        cluster.check_agreement()
+        cluster[3].process.send_signal(signal.SIGSTOP)  # the others wait for it for two seconds
+        assert cluster[1].send("POST", "/collections/c/cluster", SPLIT).result
+        wait_until(lambda: len(os.listdir(f"{folder}/node1/db/shards")) == 3)
+        assert cluster[1].send("PUT", POINTS, {"points": [{"id": 1, "vector": {"words": text("Häuser")}}]}).result
+        cluster[3].process.send_signal(signal.SIGCONT)
+        wait_until(lambda: "resharding_operations" not in layout(cluster[1]))
+        assert layout(cluster[1])["shard_count"] == 2 and cluster.ids() == {1}
+
+
 def an_aborted_split_leaves_nothing(folder):
     with Cluster(folder) as cluster:
         cluster[1].fill(count=100)
@@ -172,6 +188,23 @@ def an_interrupted_copy_continues(folder):
         cluster.wait_for_replicas([target])
         assert int(re.search(r"(\d+) KiB were left from an earlier attempt", cluster[target].log())[1]) >= 3 << 10
         assert cluster[target].count() == 8000 and not os.listdir(f"{folder}/node{target}/db/copies")
+
+
+def a_copy_from_a_hanging_node_goes_on_from_another(folder):
+    with Cluster(folder, size=4, cluster__rebalance=False, cluster__max_log_kb=64,
+                 cluster__transfer_mb_per_sec=1) as cluster:
+        cluster.create(vectors={"size": 256, "distance": "Dot"}, replication_factor=3)
+        source, (target,) = cluster.leader(), {1, 2, 3, 4} - {each["peer_id"] for each in cluster.replicas()}
+        for first in range(0, 4000, 1000):
+            points = [{"id": each, "vector": [each % 97] * 256} for each in range(first, first + 1000)]
+            assert cluster[source].send("PUT", POINTS, {"points": points}).result
+        copy = {"replicate_shard": {"shard_id": 0, "from_peer_id": source, "to_peer_id": target}}
+        assert cluster[source].send("POST", "/collections/c/cluster", copy).result
+        wait_until(lambda: glob.glob(f"{folder}/node{target}/db/copies/*/files/*"))
+        cluster[source].process.send_signal(signal.SIGSTOP)
+        wait_until(lambda: "fetched the data" in cluster[target].log(), 60)
+        cluster[source].process.send_signal(signal.SIGCONT)
+        assert "that node is silent" in cluster[target].log()
 
 
 def two_copies_and_an_arbiter_survive_each_restart(folder):

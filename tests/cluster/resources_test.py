@@ -94,10 +94,12 @@ def a_write_that_cannot_be_applied_stalls_only_its_shard(folder):
             wait_for_stall(cluster, 3)
             assert cluster[2].send("PUT", "/collections/c/points", POINT).status == 507
             assert cluster[2].send("PUT", "/collections/other/points", POINT).result
+            assert all(each.count() == 100 for each in cluster.nodes.values())
             # Background work may also have tried to write by now, and `disk` may report the lack of space.
             status, checks = health(cluster[3])
             assert (status, {*checks.values()}) == (200, {"warning"})
             assert checks.keys() - {"background", "disk"} == {"store", "cluster"}
+            assert b"\ngrape_background_failures_total " in cluster[3].send("GET", "/metrics").body
             if is_deleted:
                 assert cluster[1].send("DELETE", "/collections/c").result
                 wait_until(lambda: len(glob.glob(f"{folder}/node*/db/shards/*")) == 3)

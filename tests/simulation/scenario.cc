@@ -57,6 +57,7 @@ class Scenario {
     void spoil_network();
     void slow_disk();
     void stall_replica();
+    void stick_shard();
     void forget_entries();
     void damage_data();
     void lose_machine();
@@ -133,6 +134,7 @@ Scenario::Scenario(uint64_t seed, Counts& counts)
                               &Scenario::outvote_leader,
                               &Scenario::hide_plan,
                               &Scenario::stall_replica,
+                              &Scenario::stick_shard,
                               &Scenario::forget_entries,
                               &Scenario::split,
                               &Scenario::split,
@@ -287,6 +289,26 @@ void Scenario::stall_replica() {
     if (group == kMetadataGroup) return;
     stalled_.push_back({group, any_of(shard.hosts)});
     world_.stall(stalled_.back(), true);
+}
+
+// Each replica applies only from time to time, and one may lose what it has applied.
+void Scenario::stick_shard() {
+    const auto [group, shard] = any_of(world_.catalogue()->shards);
+    if (group == kMetadataGroup || !shard.is_listed()) return;
+    for (const NodeId id : cluster::nodes_of(shard.hosts))
+        world_.weather.apply_ms[id] = world_.between(500, 4000);
+    for (uint64_t left = world_.between(1, 4); left != 0; --left, world_.run_for(100)) {
+        const NodeId id = any_machine();
+        world_.call(id, {0, group, Level::quorum, world_.request_for(id, group), kCallTimeoutMs});
+    }
+    for (int left = 50; left != 0; --left, world_.run_for(100)) {
+        for (const cluster::ReplicaId each : shard.hosts) world_.stall({group, each}, true);
+        const NodeId id = any_machine();
+        world_.call(id, {0, group, Level::linearizable, world_.request_for(id, group), 500});
+        if (world_.chance(30)) world_.chance(700) ? crash() : place(group);
+    }
+    for (const cluster::ReplicaId each : shard.hosts) world_.stall({group, each}, false);
+    world_.weather.apply_ms.clear();
 }
 
 void Scenario::forget_entries() {

@@ -352,8 +352,10 @@ void World::run_job(Machine& machine, const Job& job) {
     if (job.kind == Job::Kind::apply) return apply(machine, job);
     if (job.kind == Job::Kind::fetch || job.kind == Job::Kind::renew) return fetch(machine, job);
     if (job.kind == Job::Kind::read)
-        return step(machine, cluster::Answered{job.replica, job.call,
-                                               data.current.answer(*job.request, false)});
+        return step(machine,
+                    cluster::Answered{job.replica, job.call,
+                                      data.current.answer(job.request ? *job.request : "", false),
+                                      data.current.index});
     data.durable = data.current;
     step(machine, cluster::Synced{job.replica, data.durable.index});
 }

@@ -548,6 +548,7 @@ void Host::inspect_shards(uint64_t now_ms) {
     journal_.note_sought(check_not_sought());
     shards_.resume();
     shards_.follow_splits(view);
+    shards_.leave_silent_sources(view);
     Used used = {meter_.measure(options_.directory, now_ms)};
     used.usage.is_short |= !has_room;
     for (const auto& [group, shard] : view.catalogue->shards) {
@@ -560,6 +561,8 @@ void Host::inspect_shards(uint64_t now_ms) {
         const std::shared_ptr<const ShardData> data = shards_.find(report.id);
         if (const uint64_t busy_us = data == nullptr ? 0 : data->take_busy_us(); busy_us != 0)
             used.busy_us[group] = busy_us;
+        if (const uint64_t bytes = shards_.fetched_bytes(report.id); bytes != report.fetched_bytes)
+            used.fetched_bytes[group] = bytes;
         const bool is_stalled = !has_room || !shards_.failure_of(report.id).ok();
         if (is_stalled != report.is_stalled) events_.put(Stalled{{group, report.id}, is_stalled});
         const bool looks_for_expired = is_time_for_expiry && report.is_leader;

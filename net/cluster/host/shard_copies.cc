@@ -19,6 +19,7 @@ using base::Status;
 namespace {
 
 constexpr uint64_t kPatienceMsMin = 10'000, kHalveAgainMs = 5000, kHalfSyncMs = 1000;
+constexpr uint64_t kSourceSilenceMsMax = 10'000;
 constexpr uint64_t kBacklogBytesMin = 64u << 20;
 constexpr int kChangesAtOnce = 64;
 
@@ -258,6 +259,7 @@ void Shards::start_fetch(const LanePointer& lane, const Job& job, const Catalogu
         return report_(Synced{key, 0, true});
     }
     lane->is_fetching = true;
+    lane->is_source_silent = false;
     static_cast<void>(transport::run_on(
         fetching_, [this, lane, key, id = catalogue.cluster_id, address = source->second.address] {
             fetch(lane, key, id, address);
@@ -284,14 +286,22 @@ void Shards::fetch(const LanePointer& lane, ReplicaKey key, uint64_t cluster_id,
     ++fetch_mark_;
     const base::Path part = unfinished_path(key.id), copy = scratch_path();
     uint64_t all_bytes = 0, kept_bytes = 0;
+    const auto check = [&]() -> Status {
+        if (lane->is_dropped) return Status::make_cancelled("the transfer was stopped");
+        if (!lane->is_source_silent) return {};
+        lane->patience_ms = 0;
+        return Status::make_io(address, ": that node is silent");
+    };
     const auto on_part = [&](size_t bytes) {
         all_bytes += bytes;
+        lane->fetched_bytes += bytes;
         lane->patience_ms = link::monotonic_ms() + kPatienceMsMin +
                             all_bytes * 1000 / options_.transfer_bytes_per_s;
-        return lane->is_dropped ? Status::make_cancelled("the transfer was stopped") : Status();
+        return check();
     };
     const Result<uint64_t> index = base::catch_nomem([&]() -> Result<uint64_t> {
         GRAPE_ASSIGN(std::unique_ptr<link::Conversation> source, network_.converse(address));
+        source->check = check;
         GRAPE_ASSIGN(kept_bytes, download(*source, {cluster_id, key.group}, part, on_part));
         source.reset();  // the other node deletes its copy
         lane->patience_ms = 0;
@@ -321,6 +331,20 @@ void Shards::fetch(const LanePointer& lane, ReplicaKey key, uint64_t cluster_id,
     base::remove_tree(copy);
     if (lane->is_dropped || !check_disk().ok()) delete_unfinished(*lane, key.id);
     report_(Synced{key, 0, true});
+}
+
+// A source may take very long to make its copy, so a timeout would not notice that it hangs.
+void Shards::leave_silent_sources(const View& view) {
+    const base::MutexLock lock(mutex_);
+    for (const auto& [id, lane] : lanes_) {
+        if (lane->is_fetching && view.silence_ms(lane->source) > kSourceSilenceMsMax)
+            lane->is_source_silent = true;
+    }
+}
+
+uint64_t Shards::fetched_bytes(ReplicaId replica) const {
+    const LanePointer lane = find_lane(replica);
+    return lane == nullptr ? 0 : lane->fetched_bytes.load();
 }
 
 base::Path Shards::unfinished_path(ReplicaId replica) const {

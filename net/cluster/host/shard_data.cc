@@ -190,6 +190,7 @@ Status ShardData::close() {
     {
         const base::MutexLock lock(mutex_);
         last.swap(open_);
+        taken_failures_ = 0;
     }
     return last == nullptr ? Status() : last->database->close();
 }
@@ -208,22 +209,26 @@ Status ShardData::remove(const base::Path& trash) {
     return moved.code() == Code::not_found ? Status() : moved;
 }
 
-Result<std::vector<raft::Data>> ShardData::apply(const Job& job) {
+Status ShardData::apply(const Job& job, std::vector<raft::Data>& results) {
     GRAPE_TRY(open());
-    std::vector<raft::Data> results(job.entries.size());
-    for (size_t i = 0; i < results.size(); ++i) {
-        const uint64_t index = job.first_index + i;
-        if (index <= applied_) continue;
+    results.reserve(job.entries.size());
+    for (const raft::Entry& entry : job.entries) {
+        const uint64_t index = job.first_index + results.size();
+        if (index <= applied_) {
+            results.emplace_back();
+            continue;
+        }
         const uint64_t begin_us = now_us(), period = period_;
-        GRAPE_ASSIGN(results[i], run(job.entries[i]));
+        GRAPE_ASSIGN(const raft::Data result, run(entry));
         busy_us_ += now_us() - begin_us;
         GRAPE_ASSIGN(applied_, current()->database->last_commit());
         if (applied_ != index)
             return Status::make_internal("entry ", index, " made commit ", applied_);
+        results.push_back(result);
         if (period_ != period) checkpoint_ = measure_now();
-        if (!halves_.empty()) tell_halves(job.entries[i], results[i]);
+        if (!halves_.empty()) tell_halves(entry, result);
     }
-    return results;
+    return {};
 }
 
 Result<raft::Data> ShardData::run(const raft::Entry& entry) {
@@ -493,6 +498,15 @@ bool ShardData::has_graphs() const {
     if (open == nullptr) return false;
     const auto info = run_internal(*open->database, request::GetCollection{open->collection});
     return info.ok() && info->indexed_vectors != 0;
+}
+
+uint64_t ShardData::take_background_failures() const {
+    const std::shared_ptr<const Open> open = current();
+    if (open == nullptr) return 0;
+    const auto info = run_internal(*open->database, request::DatabaseInfo{});
+    const base::MutexLock lock(mutex_);
+    if (!info.ok() || open_ != open || info->background_failures <= taken_failures_) return 0;
+    return info->background_failures - std::exchange(taken_failures_, info->background_failures);
 }
 
 std::optional<engine::Health> ShardData::health() const {

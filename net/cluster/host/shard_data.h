@@ -67,8 +67,8 @@ class ShardData {
     base::Status fit_memory();
     uint64_t applied() const { return applied_; }
     // A refused command is only a result. After an error, the job can be repeated if the database
-    // is closed first.
-    base::Result<std::vector<raft::Data>> apply(const Job& job);
+    // is closed first. Adds the result of each entry, up to the one that has failed.
+    base::Status apply(const Job& job, std::vector<raft::Data>& results);
     base::Status sync();
     // Returns whether a split makes the data refuse writes.
     bool is_frozen() const;
@@ -103,6 +103,8 @@ class ShardData {
     bool was_shunned() const { return base::exists(directory_ / ".faulty"); }
     // Returns the time of its reads and writes since the last call.
     uint64_t take_busy_us() const { return busy_us_.exchange(0); }
+    // Returns the failures of background tasks since the last call.
+    uint64_t take_background_failures() const;
     // Returns whether the last read was short.
     bool reads_quickly() const { return read_us_ < 1000; }
     // Returns the last entry that reads can see, or nothing if the database is closed.
@@ -153,7 +155,8 @@ class ShardData {
     std::optional<Measurement> checkpoint_;
     mutable std::atomic<bool> is_erasing_ = false, is_shunned_ = false, is_stopping_ = false;
     mutable base::Mutex mutex_;
-    std::shared_ptr<const Open> open_ GRAPE_GUARDED_BY(mutex_);  // null: closed
+    std::shared_ptr<const Open> open_ GRAPE_GUARDED_BY(mutex_);     // null: closed
+    mutable uint64_t taken_failures_ GRAPE_GUARDED_BY(mutex_) = 0;  // of the open database
 };
 
 }  // namespace grape::net::cluster::host

@@ -46,8 +46,10 @@ uint32_t cores() {
 Answered run_read(const ShardData& data, const Job& job, uint64_t format,
                   const std::atomic<bool>& cancelled) {
     if (cancelled) return {job.replica, job.call};
-    const Result<raft::Data> result = base::catch_nomem(
-        [&]() -> Result<raft::Data> { return data.read(*job.request, &cancelled); });
+    const Result<raft::Data> result = base::catch_nomem([&]() -> Result<raft::Data> {
+        if (job.request == nullptr) return std::make_shared<const std::string>();
+        return data.read(*job.request, &cancelled);
+    });
     const std::optional<uint64_t> index = data.visible_index();
     if (!index || cancelled) return {job.replica, job.call};
     return {job.replica, job.call, result.ok() ? *result : encode_reply({result.status()}, format),
@@ -244,6 +246,13 @@ Status Shards::failure_of(ReplicaId replica) const {
     return lane.apply_failure.ok() ? lane.fetch_failure : lane.apply_failure;
 }
 
+uint64_t Shards::background_failures() const {
+    for (const ReplicaId each : replicas()) {
+        if (const auto data = find(each)) background_failures_ += data->take_background_failures();
+    }
+    return background_failures_;
+}
+
 Status Shards::check_disk() const {
     return check_room(options_.directory, kAcceptedBytes);
 }
@@ -258,24 +267,26 @@ void Shards::apply(Lane& lane, const Job& job) {
             Status::make_internal("the process has ended repeatedly while it applied them"),
             kCrashPauseMs);
     }
-    Result<std::vector<raft::Data>> results = base::catch_nomem(
-        [&] { return lane.has_applied ? lane.data.apply(job) : apply_again(lane, job); });
-    lane.has_applied = results.ok();
-    if (!results.ok()) {
-        lane.must_reopen |= results.status().code() != base::Code::full;
-        return pause(lane, id, results.status(),
+    std::vector<raft::Data> results;
+    const Status applied = base::catch_nomem([&] {
+        return lane.has_applied ? lane.data.apply(job, results) : apply_again(lane, job, results);
+    });
+    if (!results.empty())
+        report_(Applied{job.replica, job.first_index, std::move(results), lane.data.is_frozen()});
+    lane.has_applied = applied.ok();
+    if (!applied.ok()) {
+        lane.must_reopen |= applied.code() != base::Code::full;
+        return pause(lane, id, applied,
                      kRetryMsMin << std::min<uint64_t>(lane.failures, kRetryDoublingsMax));
     }
     lane.failures = 0;
-    report_(
-        Applied{job.replica, job.first_index, std::move(results).value(), lane.data.is_frozen()});
     delete_unfinished(lane, id);
     const base::MutexLock lock(mutex_);
     lane.apply_failure = lane.fetch_failure = {};
 }
 
 // Runs a job that may have failed before, in this process or in an earlier one.
-Result<std::vector<raft::Data>> Shards::apply_again(Lane& lane, const Job& job) {
+Status Shards::apply_again(Lane& lane, const Job& job, std::vector<raft::Data>& results) {
     if (lane.must_reopen) {
         GRAPE_TRY(check_room(options_.directory, 0));  // or it could not be opened again
         const uint64_t applied = lane.data.applied();
@@ -292,10 +303,9 @@ Result<std::vector<raft::Data>> Shards::apply_again(Lane& lane, const Job& job) 
     }
     const base::Path path = attempts_path(job.replica.id);
     static_cast<void>(add_attempt(path));
-    Result<std::vector<raft::Data>> results =
-        base::catch_nomem([&] { return lane.data.apply(job); });
+    Status applied = base::catch_nomem([&] { return lane.data.apply(job, results); });
     static_cast<void>(base::remove_file(path, nullptr));
-    return results;
+    return applied;
 }
 
 void Shards::pause(Lane& lane, ReplicaId replica, const Status& failure, uint64_t pause_ms) {

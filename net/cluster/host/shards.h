@@ -43,6 +43,12 @@ class Shards {
     void resume();
     // Returns an error while the last apply or fetch of the replica has failed.
     base::Status failure_of(ReplicaId replica) const;
+    // Ends the fetches from nodes that have long been silent. Must be called regularly.
+    void leave_silent_sources(const View& view);
+    // As in ReplicaReport.
+    uint64_t fetched_bytes(ReplicaId replica) const;
+    // Returns the failed background tasks of all replicas that this process has had.
+    uint64_t background_failures() const;
     // Returns an error if the disk is too full for new writes.
     base::Status check_disk() const;
     // Fetches a copy of a shard, as fetch_copy() does. An error of `on_part` ends that.
@@ -81,6 +87,8 @@ class Shards {
         uint64_t half_synced_ms = 0;
         std::atomic<bool> has_unfinished = false;  // an interrupted fetch may have left files
         std::atomic<uint64_t> patience_ms = 0;     // until then, fetches stay with `source`
+        std::atomic<uint64_t> fetched_bytes = 0;
+        std::atomic<bool> is_source_silent = false;
         // The rest is under the mutex. The first work is running, or paused until `resume_ms`.
         std::deque<std::function<base::Status()>> work;
         std::optional<uint64_t> resume_ms;
@@ -110,7 +118,7 @@ class Shards {
     void run_next(const LanePointer& lane);
     void schedule(const LanePointer& lane) GRAPE_REQUIRES(mutex_);
     void apply(Lane& lane, const Job& job);
-    base::Result<std::vector<raft::Data>> apply_again(Lane& lane, const Job& job);
+    base::Status apply_again(Lane& lane, const Job& job, std::vector<raft::Data>& results);
     void pause(Lane& lane, ReplicaId replica, const base::Status& failure, uint64_t pause_ms);
     base::Path attempts_path(ReplicaId replica) const;
     // shard_copies.cc
@@ -139,6 +147,7 @@ class Shards {
     MemoryShares memory_{options_.memory_bytes_max};
     std::atomic<bool> is_stopping_ = false;
     std::atomic<uint64_t> scratches_ = 0, fetch_mark_ = 0, format_ = 0;
+    mutable std::atomic<uint64_t> background_failures_ = 0;
     mutable base::Mutex mutex_;
     std::map<ReplicaId, LanePointer> lanes_ GRAPE_GUARDED_BY(mutex_);
     std::shared_ptr<const Catalogue> catalogue_ GRAPE_GUARDED_BY(mutex_);

@@ -45,10 +45,10 @@ class TableWriter {
 
     Offset<peer::ReplicaReport> write(const ReplicaReport& in) {
         const Measurement& data = in.measured;
-        return peer::CreateReplicaReport(out_, in.group, in.id, in.term, in.commit, in.applied,
-                                         in.is_leader, in.is_voter, data.index, data.hash,
-                                         data.points, data.bytes, in.is_stalled, in.is_quiet,
-                                         in.busy_us, in.is_faulty, in.halved_for, in.cannot_halve);
+        return peer::CreateReplicaReport(
+            out_, in.group, in.id, in.term, in.commit, in.applied, in.is_leader, in.is_voter,
+            data.index, data.hash, data.points, data.bytes, in.is_stalled, in.is_quiet, in.busy_us,
+            in.is_faulty, in.halved_for, in.cannot_halve, in.fetched_bytes);
     }
 
     Offset<peer::Message> write(const Message& message) {
@@ -126,7 +126,7 @@ class TableReader {
         if (const peer::GroupMessage* group = in.group_message()) {
             out.emplace_back(read(*group));
         } else if (const peer::Attempt* attempt = in.attempt()) {
-            is_valid_ &= attempt->level() <= static_cast<uint8_t>(Level::cancelled);
+            is_valid_ &= attempt->level() <= static_cast<uint8_t>(Level::shown);
             out.emplace_back(
                 Attempt{attempt->group(),
                         attempt->call(),
@@ -136,7 +136,7 @@ class TableReader {
                         {attempt->origin(), attempt->target()},
                         {attempt->trace_high(), attempt->trace_low(), attempt->span_id(), true}});
         } else if (const peer::Answer* answer = in.answer()) {
-            is_valid_ &= answer->kind() <= static_cast<uint8_t>(Answer::Kind::logged);
+            is_valid_ &= answer->kind() <= static_cast<uint8_t>(Answer::Kind::shown);
             out.emplace_back(Answer{answer->group(),
                                     answer->call(),
                                     Answer::Kind{answer->kind()},
@@ -217,7 +217,8 @@ class TableReader {
                  each->busy_us(),
                  each->is_faulty(),
                  each->halved_for(),
-                 each->cannot_halve()});
+                 each->cannot_halve(),
+                 each->fetched_bytes()});
         }
         if (in.silent() != nullptr && take(in.silent()->size() * sizeof(uint32_t)))
             out.silent.assign(in.silent()->begin(), in.silent()->end());

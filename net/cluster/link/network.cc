@@ -38,6 +38,7 @@ Result<raft::Data> Conversation::ask(std::string question, uint64_t timeout_ms) 
                                    ": the connection was closed; is cluster.token the same there?");
         }
         if (monotonic_ms() >= end_ms) return Status::make_io(address_, ": no answer");
+        if (check) GRAPE_TRY(check());
         replies_->arrived.wait_for(replies_->mutex, std::chrono::milliseconds(50));
     }
     return std::exchange(replies_->reply, nullptr);

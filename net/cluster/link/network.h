@@ -25,6 +25,10 @@ class Conversation {
     // Waits for the reply. Returns an error if the connection has closed, or the time is over.
     base::Result<raft::Data> ask(std::string question, uint64_t timeout_ms);
 
+    // Unless this is empty, ask() calls it while it waits, and returns its error. It must not
+    // block.
+    std::function<base::Status()> check;
+
   private:
     friend class Network;
     struct Replies;

@@ -335,6 +335,9 @@ std::string cluster_metrics(const net::cluster::host::Host& host) {
     constexpr std::string_view kRenewals = "cluster_replica_renewals_total";
     out += base::cat(rest::metric_head(kRenewals, "counter", "attempts to copy a faulty replica"),
                      kRenewals, ' ', host.renewals(), '\n');
+    constexpr std::string_view kFailures = "grape_background_failures_total";
+    out += base::cat(rest::metric_head(kFailures, "counter", "failed background tasks"), kFailures,
+                     ' ', host.shards().background_failures(), '\n');
     constexpr std::string_view kSearches = "cluster_shard_searches_total";
     return base::cat(out, rest::metric_head(kSearches, "counter", "searches sent to shards"),
                      kSearches, ' ', host.shard_searches().load(), '\n');

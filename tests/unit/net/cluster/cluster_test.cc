@@ -158,6 +158,19 @@ TEST(Moves, SurviveTheDeathOfANodeAtEachStep) {
     }
 }
 
+TEST(Moves, LetAnOldReplicaLeadWhileTheTargetHasNoData) {
+    Cluster cluster(1, 4, 1, small_logs());
+    for (int i = 0; i < 50; ++i) cluster.use(1);  // so that the target must fetch the data
+    cluster.run_for(2000);
+    cluster.weather.fetch_ms_min = 60'000;
+    cluster.command(1, PlaceShard{cluster.group, 0, {4}});
+    cluster.run_for(1000);
+    cluster.stall({cluster.group, cluster.leader()->id()}, true);
+    cluster.use(1);
+    cluster.run_for(5100);
+    EXPECT_EQ(cluster.failed_calls, 0u);
+}
+
 // Returns for how many ticks replica 1 has refused writes.
 int follow_for(int ticks, raft::Network& network, const Shard& plan) {
     int refusals = 0;
@@ -232,6 +245,26 @@ TEST(Logs, OutlastTheCopyForANewReplicaUnderHeavyWrites) {
     const uint64_t failed = cluster.failed_calls;
     write_for(2000);
     EXPECT_EQ(cluster.failed_calls, failed);
+}
+
+// The target fetches for a minute, and reports that its last attempt has failed.
+TEST(Logs, SlowWritersOnlyWhileACopyGetsOn) {
+    for (const bool gets_on : {false, true}) {
+        NodeOptions options = small_logs();
+        options.log.total_bytes = 20'000;
+        Cluster cluster(1, 4, 1, options);
+        cluster.weather.fetch_ms_min = 60'000;
+        uint64_t failed = 0;
+        for (uint64_t ms = 0; ms < 30'000; ms += 20, cluster.run_for(20)) {
+            cluster.call(1, {0, cluster.group, Level::quorum, text(std::string(500, 'x')), 200});
+            if (ms == 2000) cluster.command(1, PlaceShard{cluster.group, 0, {1, 2, 3, 4}});
+            if (ms == 3000 && gets_on)
+                cluster.stall({cluster.group, replica_on(cluster.shard().wanted, 4)}, true);
+            if (ms == 25'000) failed = cluster.failed_calls;
+            if (gets_on) cluster.tell(4, Used{.usage = {}, .fetched_bytes = {{cluster.group, ms}}});
+        }
+        EXPECT_EQ(cluster.failed_calls > failed, gets_on);
+    }
 }
 
 TEST(Calls, GoOnWhileAReplicaIsStalledAndFailAtOnceIfAllAre) {
