@@ -107,6 +107,24 @@ struct Reader {
     }
 };
 
+// Applies the rate limits of strict mode to the lookups of groups, and to changes.
+Status charge_for_reply(const snapshot::Services& services, strict::RateLimits& rates,
+                        const request::RequestBody& request, const reply::ReplyBody& reply) {
+    uint64_t tokens = 0;
+    if (const auto* changes = std::get_if<request::GetChanges>(&request)) {
+        for (const auto& each : std::get<reply::ChangesReply>(reply).commits)
+            tokens += std::max<size_t>(each.upserted.size() + each.deleted.size(), 1);
+        return strict::take_tokens(services, rates, changes->collection, strict::Rate::changes,
+                                   tokens);
+    }
+    const auto* groups = std::get_if<request::QueryGroups>(&request);
+    if (groups == nullptr || !groups->with_lookup) return {};
+    for (const auto& each : std::get<reply::GroupsReply>(reply).groups)
+        tokens += read::id_of_group(each.value).has_value();
+    return strict::take_tokens(services, rates, groups->with_lookup->collection, strict::Rate::read,
+                               tokens);
+}
+
 }  // namespace
 
 std::vector<write::OperationRef> point_operations(const request::RequestBody& body) {
@@ -144,8 +162,11 @@ CallKind call_kind(const request::Request& request) {
 Result<reply::ReplyBody> DatabaseImpl::run_if_allowed(const request::Request& request,
                                                       index::StopToken stop) {
     const Status allowed = strict::check_request(services_, rate_limits_, request);
-    return allowed.ok() ? dispatch(request, stop)
-                        : wrap(repeat_or_refuse(allowed, request.write, stop));
+    if (!allowed.ok()) return wrap(repeat_or_refuse(allowed, request.write, stop));
+    Result<reply::ReplyBody> reply = dispatch(request, stop);
+    if (reply.ok() && !request.is_internal)
+        GRAPE_TRY(charge_for_reply(services_, rate_limits_, request.body, *reply));
+    return reply;
 }
 
 // An operation of the schema that has no function here does not compile.

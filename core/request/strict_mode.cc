@@ -47,6 +47,9 @@ constexpr LimitSetting kLimitSettings[] = {
     {"max_resident_memory_percent", &StrictMode::max_resident_memory_percent, 1, {}, 100},
     {"max_disk_usage_percent", &StrictMode::max_disk_usage_percent, 1, {}, 100},
     {"require_tenant_filter", &StrictMode::require_tenant_filter},
+    {"max_query_offset", &StrictMode::max_query_offset},
+    {"changes_rate_limit", &StrictMode::changes_rate_limit, 1},
+    {"allow_snapshots", &StrictMode::allow_snapshots},
 };
 
 struct LimitReader {
@@ -100,6 +103,12 @@ Result<StrictMode> read_strict_mode(const JsonValue& config) {
     StrictMode out;
     for (const auto& [name, value] : config.members()) GRAPE_TRY(read_limit(name, value, at, out));
     return out;
+}
+
+bool has_limits_of_0_5(const std::optional<JsonValue>& config) {
+    return config && (config->find("max_query_offset") != nullptr ||
+                      config->find("changes_rate_limit") != nullptr ||
+                      config->find("allow_snapshots") != nullptr);
 }
 
 }  // namespace grape::request

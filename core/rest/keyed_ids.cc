@@ -26,6 +26,12 @@ PointId first_of(const PointId& stored) {
     return request::stored_id(request::plain_id(stored), "").value();
 }
 
+// For an id that has no point with these tags. A number is never a stored id.
+PointId missing_id(const PointId& id, std::span<const std::string> tags) {
+    const std::vector<PointId> some = stored_ids({&id, 1}, tags.first(tags.empty() ? 0 : 1));
+    return some.empty() ? PointId::number(UINT64_MAX) : some.front();
+}
+
 // Reads pages of stored ids, and jumps over the gaps. Pages grow while they are useful.
 Status find_in_pages(const std::string& collection, StoredIds& found, const Execute& execute) {
     request::ScrollPoints scroll;
@@ -101,6 +107,29 @@ Result<std::vector<PointId>> candidates_of(const std::string& collection,
         for (const PointId& each : *stored) {
             if (std::ranges::binary_search(tags, request::tag_in(each))) out.push_back(each);
         }
+    }
+    return out;
+}
+
+Result<std::vector<PointId>> first_stored_ids(const std::string& collection,
+                                              std::span<const PointId> ids,
+                                              const request::ShardKeys& keys,
+                                              std::span<const std::string> tags,
+                                              const Execute& execute) {
+    GRAPE_ASSIGN(std::vector<PointId> candidates,
+                 candidates_of(collection, ids, keys, tags, execute));
+    std::map<PointId, PointId> first;
+    if (!candidates.empty()) {
+        GRAPE_ASSIGN(
+            const reply::PointsReply found,
+            run_own(request::GetPoints{collection, std::move(candidates), {}, {}}, execute));
+        for (const reply::ReplyPoint& each : found.points)
+            first.try_emplace(request::plain_id(each.id), each.id);
+    }
+    std::vector<PointId> out;
+    for (const PointId& id : ids) {
+        const auto found = first.find(id);
+        out.push_back(found != first.end() ? found->second : missing_id(id, tags));
     }
     return out;
 }

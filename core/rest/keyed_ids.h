@@ -17,5 +17,12 @@ base::Result<std::vector<payload::PointId>> candidates_of(const std::string& col
                                                           const request::ShardKeys& keys,
                                                           std::span<const std::string> tags,
                                                           const Execute& execute);
+// Returns one stored id for each id: that of the first tag with a point, or else one without a
+// point.
+base::Result<std::vector<payload::PointId>> first_stored_ids(const std::string& collection,
+                                                             std::span<const payload::PointId> ids,
+                                                             const request::ShardKeys& keys,
+                                                             std::span<const std::string> tags,
+                                                             const Execute& execute);
 
 }  // namespace grape::rest

@@ -402,15 +402,24 @@ Status Translation::look_up(reply::GroupsReply& found) {
         }
         return Status::make_invalid("not an id");
     };
+    std::vector<PointId> ids;
+    std::vector<reply::GroupsReply::Group*> owners;
     for (reply::GroupsReply::Group& group : found.groups) {
         const Result<PointId> id = std::visit(id_of, group.value);
         if (!id.ok()) continue;
-        GRAPE_ASSIGN(reply::PointsReply points,
-                     run_own(request::GetPoints{lookup_->collection, scope.stored({&*id, 1}),
-                                                lookup_->with_payload, lookup_->with_vectors},
-                             execute_));
-        show_keys(points.points);
-        if (!points.points.empty()) group.lookup = std::move(points.points.front());
+        ids.push_back(*id);
+        owners.push_back(&group);
+    }
+    GRAPE_ASSIGN(const std::vector<PointId> stored,
+                 first_stored_ids(lookup_->collection, ids, *scope.keys, scope.tags(), execute_));
+    // Strict mode charges these reads, and no `max_query_limit` refuses a single id.
+    for (size_t i = 0; i < stored.size(); ++i) {
+        const request::GetPoints get = {
+            lookup_->collection, {stored[i]}, lookup_->with_payload, lookup_->with_vectors};
+        GRAPE_ASSIGN(reply::Reply reply, execute_({get, {}}));
+        std::vector<reply::ReplyPoint>& points = std::get<reply::PointsReply>(reply.body).points;
+        show_keys(points);
+        if (!points.empty()) owners[i]->lookup = std::move(points.front());
     }
     return {};
 }

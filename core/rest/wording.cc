@@ -67,9 +67,10 @@ Found word_vector(const Facts& facts) {
 }
 
 Wording word_rate_limit(const Facts& facts) {
-    const std::string head =
-        cat("Rate limiting exceeded: ", facts.field.ends_with("read_rate_limit") ? "Read" : "Write",
-            " rate limit exceeded");
+    const char* const kind = facts.field.ends_with("read_rate_limit")      ? "Read"
+                             : facts.field.ends_with("changes_rate_limit") ? "Changes"
+                                                                           : "Write";
+    const std::string head = cat("Rate limiting exceeded: ", kind, " rate limit exceeded");
     if (facts[2].empty()) {
         return {
             429,

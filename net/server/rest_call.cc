@@ -112,6 +112,8 @@ class RestCall final : public call::Call {
     void run() override {
         if (last_event_id_) return send_events();
         if (is_point_stream()) return upsert_lines();
+        const base::Status allowed = call::check_snapshots_allowed(services_, rights(), *match_);
+        if (!allowed.ok()) return fail(rest::operation_error(allowed));
         if (is_download()) return download();
         if (is_upload()) return upload();
         const std::optional<std::string> body = decompress(encoding_, take_body());

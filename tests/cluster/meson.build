@@ -20,6 +20,7 @@ cluster_tests = {
   'room': files('room_test.py'),
   'shards': files('shards_test.py'),
   'snapshots': files('snapshots_test.py'),
+  'strict': files('strict_in_shards_test.py'),
   'upgrade': files('upgrade_test.py'),
 }
 # These send very large writes. With ThreadSanitizer, the requests time out if other tests share the cores.

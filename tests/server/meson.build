@@ -19,6 +19,7 @@ server_tests = {
   'secrets': files('secrets_test.py'),
   'starts': files('starts_test.py'),
   'storage': files('storage_test.py'),
+  'strict': files('strict_test.py'),
   'traces': files('traces_test.py'),
   'transfer': files('transfer_test.py'),
   'url_rights': files('url_rights_test.py'),
@@ -32,8 +33,8 @@ with_server = {
   'depends': [grape_server, grape_program],
 }
 # These need much time, a browser, or more packages than tests/requirements.txt has.
-extra_names = ['accepted', 'client', 'dashboard', 'openapi', 'queries', 'reads', 'shard_keys', 'traces',
-  'transfer']
+extra_names = ['accepted', 'client', 'dashboard', 'openapi', 'queries', 'reads', 'shard_keys', 'strict',
+  'traces', 'transfer']
 foreach name, script : server_tests
   suites = ['server'] + {'dashboard': ['slow', 'browser'], 'transfer': ['slow']}.get(name, [])
   test('server_' + name, from_path, args: ['pytest', script], kwargs: with_server,

@@ -33,12 +33,12 @@ COMPONENTS: dict[str, Json] = {
     "WalConfig": options(wal_capacity_mb=POSITIVE, wal_segments_ahead=COUNT, wal_retain_closed=COUNT),
     "StrictMode": about("Limits for requests and for the size of a collection.", closed(
         **dict.fromkeys(("enabled", "unindexed_filtering_retrieve", "unindexed_filtering_update",
-                         "search_allow_exact", "require_tenant_filter"), FLAG),
+                         "search_allow_exact", "require_tenant_filter", "allow_snapshots"), FLAG),
         **dict.fromkeys(("max_query_limit", "max_timeout", "read_rate_limit", "write_rate_limit",
-                         "max_points_count"), POSITIVE),
+                         "changes_rate_limit", "max_points_count"), POSITIVE),
         **dict.fromkeys(("search_max_hnsw_ef", "search_max_batchsize", "filter_max_conditions", "condition_max_size",
                          "upsert_max_batchsize", "max_payload_index_count", "max_collection_vector_size_bytes",
-                         "max_collection_payload_size_bytes"), COUNT),
+                         "max_collection_payload_size_bytes", "max_query_offset"), COUNT),
         search_max_oversampling=NUMBER, max_resident_memory_percent=PERCENT, max_disk_usage_percent=PERCENT,
         multivector_config=by_name(closed(max_vectors=POSITIVE)), sparse_config=by_name(closed(max_length=POSITIVE)))),
     "Quantization": about("The codes that graphs compare instead of vectors.", choice(

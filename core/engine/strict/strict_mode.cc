@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "core/engine/snapshot/vector_input.h"
 #include "core/engine/strict/filter_limits.h"
@@ -83,6 +84,19 @@ ExampleCost cost_of(const request::Query& query) {
     return out;
 }
 
+// `demand` lacks what the collection knows.
+Status take_from(const snapshot::Services& services, RateLimits& rates,
+                 const snapshot::Collection& collection, RateLimits::Demand demand) {
+    GRAPE_DCHECK(collection.strict_mode() != nullptr);
+    const StrictMode& mode = *collection.strict_mode();
+    demand.collection = collection.number();
+    demand.tokens_per_minute = demand.rate == Rate::read    ? mode.read_rate_limit
+                               : demand.rate == Rate::write ? mode.write_rate_limit
+                                                            : mode.changes_rate_limit;
+    if (demand.tokens_per_minute == StrictMode::kNoLimit || demand.tokens == 0) return {};
+    return rates.take(demand, services.clock->monotonic_us());
+}
+
 // Checks the parts of one request that concern one collection, and counts their tokens.
 class CollectionCheck {
   public:
@@ -156,8 +170,12 @@ class CollectionCheck {
         return {};
     }
 
+    // Of the limits of its collection, only the rate applies to a point that `lookup_from` reads.
+    void note_lookup(const payload::PointId& id) { lookups_.insert(id); }
+    void note_timeout(uint64_t timeout_s) { timeout_s_ = timeout_s; }
+
     // Call this after all parts have passed.
-    Status finish(uint64_t timeout_s, RateLimits& rates, bool is_trial) const;
+    Status finish(RateLimits& rates, bool is_trial) const;
 
   private:
     struct Growing {
@@ -184,7 +202,8 @@ class CollectionCheck {
     const snapshot::LazyShard& shard_;
     const snapshot::Collection& collection_;
     const StrictMode& mode_;
-    uint64_t read_tokens_ = 0, write_tokens_ = 0, searches_ = 0;
+    uint64_t read_tokens_ = 0, write_tokens_ = 0, searches_ = 0, timeout_s_ = 0;
+    std::set<payload::PointId> lookups_;
     bool adds_data_ = false;
     // At most this was added by the earlier operations of a batch.
     uint64_t added_points_ = 0, added_vector_bytes_ = 0, added_payload_bytes_ = 0;
@@ -211,13 +230,17 @@ Status CollectionCheck::check_read(const request::FilterPtr& filter, uint64_t li
 template <typename Search>
 Status CollectionCheck::check_search(const Search& search, bool has_tenant, uint64_t conditions) {
     GRAPE_TRY(check_max("max_query_limit", "limit", search.limit, mode_.max_query_limit));
+    if constexpr (requires { search.offset; })
+        GRAPE_TRY(check_max("max_query_offset", "offset", search.offset, mode_.max_query_offset));
     GRAPE_TRY(check_filter(search.filter, mode_.unindexed_filtering_retrieve));
     GRAPE_TRY(check_params(search.params));
     const ExampleCost examples = cost_of(search.query);
     if (search.filter != nullptr) conditions += size_of(*search.filter).conditions;
     // Points that are examples are read, and excluded by a condition.
-    conditions += examples.ids != 0 && !search.lookup_from;
-    read_tokens_ += examples.ids;
+    if (examples.ids != 0 && !search.lookup_from) {
+        ++conditions;
+        read_tokens_ += examples.ids;
+    }
     if (search.prefetch.empty())
         read_tokens_ += std::max<uint64_t>(examples.vectors, 1) + conditions;
     const auto* formula = std::get_if<request::FormulaQuery>(&search.query);
@@ -327,21 +350,28 @@ Status CollectionCheck::check(const request::CreateFieldIndex& r) {
     return check_quota("max_payload_index_count", others, mode_.max_payload_index_count);
 }
 
-Status CollectionCheck::finish(uint64_t timeout_s, RateLimits& rates, bool is_trial) const {
-    GRAPE_TRY(check_max("max_timeout", "timeout", timeout_s, mode_.max_timeout));
+Status CollectionCheck::finish(RateLimits& rates, bool is_trial) const {
+    GRAPE_TRY(check_max("max_timeout", "timeout", timeout_s_, mode_.max_timeout));
     if (adds_data_) GRAPE_TRY(check_machine_usage(services_, mode_));
     const bool is_write = write_tokens_ != 0;
-    const uint64_t rate = is_write ? mode_.write_rate_limit : mode_.read_rate_limit;
-    const uint64_t tokens = is_write ? write_tokens_ : read_tokens_;
-    if (rate == StrictMode::kNoLimit || tokens == 0) return {};
-    return rates.take({collection_.number(), is_write, tokens, rate, is_trial},
-                      services_.clock->monotonic_us());
+    return take_from(services_, rates, collection_,
+                     {.rate = is_write ? Rate::write : Rate::read,
+                      .tokens = is_write ? write_tokens_ : read_tokens_ + lookups_.size(),
+                      .is_trial = is_trial});
+}
+
+const snapshot::CollectionState* find_strict(const snapshot::Snapshot& snapshot,
+                                             const std::string& name) {
+    const base::Result<const snapshot::CollectionState*> found = snapshot.find(name);
+    return found.ok() && (*found)->collection->strict_mode() != nullptr ? *found : nullptr;
 }
 
 // Passes each part of a request to the check of its collection.
 struct RequestCheck {
     const snapshot::Services& services;
     const snapshot::Snapshot& snapshot;
+    RateLimits& rates;
+    const uint64_t timeout_s;
     std::map<uint32_t, CollectionCheck> collections = {};
     bool has_texts = false;
 
@@ -353,6 +383,13 @@ struct RequestCheck {
     }
     Status operator()(const request::QueryGroups& groups) {
         return check_in(groups.search.collection, groups);
+    }
+    // take_tokens() gets the number of ids.
+    Status operator()(const request::GetChanges& changes) const {
+        const snapshot::CollectionState* found = find_strict(snapshot, changes.collection);
+        if (found == nullptr) return {};
+        return take_from(services, rates, *found->collection,
+                         {.rate = Rate::changes, .tokens = 1, .is_trial = true});
     }
     Status operator()(const request::QueryBatch& batch) {
         for (const request::QueryPoints& each : batch.searches) GRAPE_TRY((*this)(each));
@@ -376,14 +413,38 @@ struct RequestCheck {
         }
     }
 
+    // Returns null unless the collection is in strict mode.
+    CollectionCheck* check_of(const std::string& name) {
+        const snapshot::CollectionState* found = find_strict(snapshot, name);
+        if (found == nullptr) return nullptr;
+        const uint32_t number = found->collection->number();
+        return &collections.try_emplace(number, services, *found).first->second;
+    }
+
+    template <typename Part>
+    void note_lookups(const Part& part) {
+        if constexpr (requires { part.search; }) note_lookups(part.search);
+        if constexpr (requires { part.prefetch; }) {
+            for (const request::Prefetch& each : part.prefetch) note_lookups(each);
+            CollectionCheck* source =
+                part.lookup_from ? check_of(part.lookup_from->collection) : nullptr;
+            if (source == nullptr) return;
+            const auto note = [source](const request::Example& example) {
+                if (const auto* id = std::get_if<payload::PointId>(&example))
+                    source->note_lookup(*id);
+            };
+            std::visit(request::ExampleVisitor<decltype(note)>{note}, part.query);
+        }
+    }
+
     Status check_in(const std::string& name, const auto& part) {
         find_texts(part);
-        const base::Result<const snapshot::CollectionState*> found = snapshot.find(name);
-        if (!found.ok() || (*found)->collection->strict_mode() == nullptr) return {};
-        const uint32_t number = (*found)->collection->number();
-        CollectionCheck& check = collections.try_emplace(number, services, **found).first->second;
-        GRAPE_TRY(check.check_tenant(part));
-        return check.check(part);
+        note_lookups(part);
+        CollectionCheck* check = check_of(name);
+        if (check == nullptr) return {};
+        check->note_timeout(timeout_s);
+        GRAPE_TRY(check->check_tenant(part));
+        return check->check(part);
     }
 };
 
@@ -393,11 +454,19 @@ Status check_request(const snapshot::Services& services, RateLimits& rates,
                      const request::Request& request) {
     if (request.is_internal) return {};
     const std::shared_ptr<const snapshot::Snapshot> snapshot = services.snapshots.current();
-    RequestCheck check{services, *snapshot};
+    RequestCheck check{services, *snapshot, rates, request.timeout_s};
     GRAPE_TRY(std::visit(check, request.body));
     for (const auto& [number, each] : check.collections)
-        GRAPE_TRY(each.finish(request.timeout_s, rates, check.has_texts));
+        GRAPE_TRY(each.finish(rates, check.has_texts));
     return {};
+}
+
+Status take_tokens(const snapshot::Services& services, RateLimits& rates,
+                   const std::string& collection, Rate rate, uint64_t tokens) {
+    const std::shared_ptr<const snapshot::Snapshot> snapshot = services.snapshots.current();
+    const snapshot::CollectionState* found = find_strict(*snapshot, collection);
+    if (found == nullptr) return {};
+    return take_from(services, rates, *found->collection, {.rate = rate, .tokens = tokens});
 }
 
 }  // namespace grape::engine::strict

@@ -16,5 +16,8 @@ namespace grape::engine::strict {
 // that still has texts takes no tokens, so a server can check it before it computes their vectors.
 base::Status check_request(const snapshot::Services& services, RateLimits& rates,
                            const request::Request& request);
+// Takes the tokens that only the reply to a request shows. The errors are as above.
+base::Status take_tokens(const snapshot::Services& services, RateLimits& rates,
+                         const std::string& collection, Rate rate, uint64_t tokens);
 
 }  // namespace grape::engine::strict

@@ -87,10 +87,12 @@ Status check_settings(const std::string& stored) {
         base::limits::payload_depth_max - 1, " levels)");
 }
 
-// Version 0.3 would report these settings as damage.
+// Older versions would report these settings as damage.
 Status allow_new_settings(commit::StagedCommit& staged, const request::CollectionConfig& config) {
     for (const request::VectorParams& each : config.vectors)
         GRAPE_TRY(staged.services().require_version_for(each.datatype, each.distance));
+    if (request::has_limits_of_0_5(config.strict_mode_config))
+        GRAPE_TRY(staged.services().require_payload_files());
     if (config.recall || config.vector_index > request::VectorIndex::automatic ||
         config.result_cache_bytes > 0U)
         return staged.services().require_version_0_4();

@@ -66,9 +66,12 @@ Result<reply::ChangesReply> read_changes(const Context& context, request::GetCha
         if (left == 0) break;
         request.position = each.position.empty() ? std::nullopt : std::optional(each.position);
         request.limit = left;
-        GRAPE_ASSIGN(Sharded::Replies replies,
-                     shards.read<reply::ChangesReply>({{each.shard, request}}));
-        reply::ChangesReply& part = body_of<reply::ChangesReply>(replies[0]);
+        Result<Sharded::Replies> replies =
+            shards.read<reply::ChangesReply>({{each.shard, request}});
+        // The earlier shards have taken their tokens, so their changes must not be dropped.
+        if (replies.status().reason() == base::Reason::rate_limit && !out.commits.empty()) break;
+        GRAPE_TRY(replies.status());
+        reply::ChangesReply& part = body_of<reply::ChangesReply>((*replies)[0]);
         each.position = std::move(part.position);
         done += part.commits.empty() || part.commits.back().complete ? 1 : 0;
         for (reply::ChangesReply::Commit& commit : part.commits) {

@@ -6,6 +6,7 @@
 
 #include "core/request/bm25_options.h"
 #include "core/request/message_rules.h"
+#include "core/request/strict_mode.h"
 #include "net/cluster/gateway/gateway.h"
 #include "net/cluster/gateway/writes.h"
 
@@ -36,6 +37,12 @@ Status check_factor(const std::optional<JsonValue>& settings, size_t replicas) {
     return Status::make_unsupported(
         "write_consistency_factor: more than a majority of the replicas; ",
         "send the header x-grape-acknowledge: all instead");
+}
+
+Status check_limits_are_known(const Context& context, const std::optional<JsonValue>& limits) {
+    const bool is_too_new =
+        request::has_limits_of_0_5(limits) && context.host.view()->catalogue->format < 5;
+    return is_too_new ? needs_upgrade() : Status();
 }
 
 void add_counts(reply::CollectionInfo& sum, const reply::CollectionInfo& part) {
@@ -285,6 +292,7 @@ Result<request::CreateCollection> creation_like(const reply::CollectionInfo& inf
 
 Body create_collection(const Context& context, const request::CreateCollection& request,
                        const Defaults& defaults, const Sample* sample) {
+    GRAPE_TRY(check_limits_are_known(context, request.config.strict_mode_config));
     // The shards cannot report an error of their first command.
     GRAPE_ASSIGN(const Scratch scratch, open_scratch());
     GRAPE_TRY(host::run_internal(*scratch, request).status());
@@ -340,6 +348,7 @@ Body run(const Context& context, const request::UpdateCollection& request) {
     GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, request.collection));
     if (shards.regions() != nullptr && request.change_feed_commits.value_or(0) != 0)
         return no_feed_with_regions();
+    GRAPE_TRY(check_limits_are_known(context, request.strict_mode_config));
     GRAPE_ASSIGN(const bool has_keys, change_keys(context, shards.name(), request.qdrant_settings));
     if (has_keys) return boolean_reply(true);
     const uint32_t before = replicas_of(shards.shard(0));

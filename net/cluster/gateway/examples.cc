@@ -31,7 +31,11 @@ Status replace_ids(const Sharded& source, const std::string& vector, bool is_own
     };
     std::visit(request::ExampleVisitor<decltype(note)>{note}, search.query);
     if (places.empty()) return {};
-    GRAPE_ASSIGN(reply::PointsReply found, read(source, get));
+    // The check of the search has counted the lookups that name its own collection.
+    const auto& lookup = search.lookup_from;
+    const bool is_counted = is_own && (!lookup || lookup->collection == source.name());
+    GRAPE_ASSIGN(const Sharded allowed, is_counted ? source : source.for_lookup(get.ids));
+    GRAPE_ASSIGN(reply::PointsReply found, read(allowed, get));
     for (size_t i = 0; i < places.size(); ++i) {
         const std::string id = get.ids[i].to_string();
         if (i == found.points.size() || found.points[i].id != get.ids[i])
@@ -61,8 +65,9 @@ Status resolve_search(const Context& context, const Sharded& shards, auto& searc
         return {};
     }
     const std::string vector = lookup && lookup->vector ? *lookup->vector : search.using_vector;
+    GRAPE_TRY(replace_ids(source, vector, is_own, search));
     lookup.reset();
-    return replace_ids(source, vector, is_own, search);
+    return {};
 }
 
 }  // namespace

@@ -44,12 +44,15 @@ Result<reply::QueryReply> query_points(const Context& context, request::QueryPoi
 Body query_batch(const Context& context, request::QueryBatch batch) {
     const Result<Sharded> shards = Sharded::open(context, batch.collection);
     bool is_local = shards.ok() && shards->count() == 1;
-    for (request::QueryPoints& each : batch.searches) {
-        is_local = is_local && each.collection == batch.collection &&
-                   resolve_examples(context, *shards, each).ok();
-    }
-    if (is_local)
+    for (const request::QueryPoints& each : batch.searches)
+        is_local = is_local && each.collection == batch.collection;
+    if (is_local) {
+        for (size_t i = 0; i < batch.searches.size(); ++i) {
+            const Status resolved = resolve_examples(context, *shards, batch.searches[i]);
+            if (!resolved.ok()) return resolved.within(base::cat("searches[", i, "]"));
+        }
         return shards->pass_on(request::QueryBatch{shards->name(), std::move(batch.searches)});
+    }
     if (shards.ok()) {
         for (request::QueryPoints& each : batch.searches) {
             if (each.collection == batch.collection) each.collection = shards->name();

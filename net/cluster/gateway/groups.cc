@@ -63,7 +63,8 @@ Status look_up_groups(const Context& context, const request::WithLookup& with, G
     for (const auto& each : groups) {
         if (const auto id = engine::read::id_of_group(each.value)) get.ids.push_back(*id);
     }
-    GRAPE_ASSIGN(reply::PointsReply found, read(other, std::move(get)));
+    GRAPE_ASSIGN(const Sharded source, other.for_lookup(get.ids));
+    GRAPE_ASSIGN(reply::PointsReply found, read(source, std::move(get)));
     auto next = found.points.begin();
     for (auto& each : groups) {
         if (next != found.points.end() && next->id == engine::read::id_of_group(each.value))

@@ -128,6 +128,19 @@ Sharded Sharded::without_expired() const {
     return out;
 }
 
+// The shard checks a search of another collection, so that only its rate limit applies.
+Result<Sharded> Sharded::for_lookup(const std::vector<payload::PointId>& ids) const {
+    if (collection().is_strict && !context_.request.is_internal && !ids.empty()) {
+        request::QueryPoints search;
+        search.query = request::Recommend{{ids.begin(), ids.end()}, {}};
+        search.lookup_from = request::LookupFrom{name_};
+        GRAPE_TRY(send({{0, std::move(search)}}, context_.consistency.read, true)[0].status);
+    }
+    Sharded out = *this;
+    out.is_lookup_ = true;
+    return out;
+}
+
 Result<Sharded> Sharded::successors(size_t number) const {
     GRAPE_ASSIGN(Sharded out, open(context_, name_));
     if (out.catalogue_->find_shard(groups_[number]) == nullptr) return missing_group(Level::quorum);
@@ -273,8 +286,10 @@ void Sharded::run_anywhere(std::vector<Errand>& errands, Level level, bool is_ch
 Sharded::Replies Sharded::send(const Parts& parts, Level level, bool is_check,
                                const request::SearchPart* part) const {
     const request::Request& client = context_.request;
-    const bool is_internal =
-        client.is_internal || hides_expired_ || (!is_check && checks_whole_reads());
+    // Only the shard that has the changes can count them.
+    const bool was_checked = !is_check && checks_whole_reads() &&
+                             !std::holds_alternative<request::GetChanges>(client.body);
+    const bool is_internal = client.is_internal || hides_expired_ || is_lookup_ || was_checked;
     const bool is_new = catalogue_->format != 0;
     std::vector<Errand> errands;
     for (const auto& [number, body] : parts) {

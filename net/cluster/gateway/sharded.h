@@ -22,6 +22,9 @@ class Sharded {
     Sharded near(const request::QueryPoints& search) const;
     // Returns the same shards for reads that prepare a write, but must not find expired points.
     Sharded without_expired() const;
+    // Takes the tokens of strict mode for reading these points by `lookup_from` or `with_lookup`.
+    // Returns the same shards for that read, which they do not check again.
+    base::Result<Sharded> for_lookup(const std::vector<payload::PointId>& ids) const;
     // Returns the shards that now have the slots of this one.
     base::Result<Sharded> successors(size_t number) const;
 
@@ -95,7 +98,7 @@ class Sharded {
     std::string listed_name_, name_;
     std::shared_ptr<const Regions> regions_;
     std::vector<GroupId> groups_;  // sorted by key and first slot; never empty
-    bool hides_expired_ = false;
+    bool hides_expired_ = false, is_lookup_ = false;
 };
 
 // Returns the body of a reply of read<Reply>().

@@ -192,6 +192,15 @@ Status send_parts(const Sharded& shards, const Parts& parts,
     return failure;
 }
 
+Status check_write(const Sharded& shards, const request::RequestBody& body) {
+    size_t number = 0;
+    if (shards.regions() == nullptr) {
+        GRAPE_ASSIGN(const Parts parts, split_body(shards, body));
+        number = parts.begin()->first;
+    }
+    return shards.send({{number, body}}, Level::linearizable, true)[0].status;
+}
+
 Result<reply::WriteReply> write_to(const Sharded& shards, const request::RequestBody& body) {
     const host::WriteGate::Ticket running = shards.context().host.write_gate().enter(shards.name());
     std::optional<reply::WriteReply> sum;

@@ -10,6 +10,8 @@ namespace grape::net::cluster::gateway {
 base::Result<reply::ReplyBody> write(const Context& context, request::RequestBody body);
 // The part for each shard is atomic. The body must use the name() of the shards.
 base::Result<reply::WriteReply> write_to(const Sharded& shards, const request::RequestBody& body);
+// Asks the shard that write_to() would ask whether strict mode allows the write.
+base::Status check_write(const Sharded& shards, const request::RequestBody& body);
 // Adds the replies to `sum`. A part that a split has refused is sent again, to the shards that have
 // its slots then.
 base::Status send_parts(const Sharded& shards, const Sharded::Parts& parts,

@@ -390,14 +390,33 @@ rest::Execute Call::executor() {
             services_.cluster.get()};
 }
 
-// Keeps a request that strict mode will refuse from using a model. A write with an idempotency key
-// is left to the database, because its repetition must succeed.
-Status Call::check_strict_mode(const request::Request& request) const {
-    if (services_.cluster != nullptr || !request.write.idempotency_key.empty()) return {};
-    Status status = services_.database->check_allowed(request);
+// Keeps a request that strict mode will refuse from using a model.
+Status Call::check_strict_mode(const request::Request& request) {
+    if (request.is_internal) return {};
+    cluster_headers_.cancelled = &exchange_->cancelled();
+    Status status = services_.cluster != nullptr
+                        ? services_.cluster->check_with_texts(request, cluster_headers_)
+                        : services_.database->check_allowed(request);
     const bool is_strict =
         status.code() == Code::limit || status.reason() == base::Reason::rate_limit;
-    return is_strict ? status : Status();
+    // Otherwise, the request would wait for an unavailable shard a second time.
+    const bool is_unavailable = services_.cluster != nullptr && status.code() == Code::busy;
+    return is_strict || is_unavailable ? status : Status();
+}
+
+Status Call::limit_time(request::Request& request) const {
+    uint64_t& timeout_s = request.server_timeout_s;
+    timeout_s = request.timeout_s != 0 ? request.timeout_s : services_.settings.search_timeout_s;
+    if (outlives_client(request)) {
+        if (services_.is_stopping && request::kind_of(request.body) == request::Kind::points)
+            return Status::make_busy("the server is stopping");
+    } else if (deadline_us_) {
+        const uint64_t now_us = base::Clock::system().monotonic_us();
+        if (now_us >= *deadline_us_) return Status::make_cancelled("the deadline has passed");
+        const uint64_t left_s = (*deadline_us_ - now_us) / 1'000'000 + 1;
+        if (timeout_s == 0 || left_s < timeout_s) timeout_s = left_s;
+    }
+    return {};
 }
 
 // As without texts, a write continues after its client has left.
@@ -414,7 +433,11 @@ Result<reply::Reply> Call::execute(request::Request&& request) {
     GRAPE_TRY(services_.quotas.admit(request.body));
     if (embed::Documents documents(request.body); !documents.empty()) {
         if (place_ != Place::worker) return defer();  // a model has no deadline
-        GRAPE_TRY(check_strict_mode(request));
+        GRAPE_TRY(limit_time(request));
+        if (const Status allowed = check_strict_mode(request); !allowed.ok()) {
+            if (services_.cluster != nullptr) return allowed;
+            return services_.database->repeat_or_refuse(allowed, request.write);
+        }
         const embed::CheckStop check_stop = [&] { return check_embedding(request); };
         GRAPE_ASSIGN(const std::vector<embed::Vector> vectors,
                      documents.embed(services_.models, check_stop));
@@ -424,18 +447,7 @@ Result<reply::Reply> Call::execute(request::Request&& request) {
         const auto warn = [this](const std::string& text) { services_.database->warn_once(text); };
         GRAPE_TRY(documents.replace(vectors, {texts, warn}, check_stop));
     }
-    uint64_t& timeout_s = request.server_timeout_s;
-    timeout_s = request.timeout_s != 0 ? request.timeout_s : services_.settings.search_timeout_s;
-    const request::Kind kind = request::kind_of(request.body);
-    if (outlives_client(request)) {
-        if (services_.is_stopping && kind == request::Kind::points)
-            return Status::make_busy("the server is stopping");
-    } else if (deadline_us_) {
-        const uint64_t now_us = base::Clock::system().monotonic_us();
-        if (now_us >= *deadline_us_) return Status::make_cancelled("the deadline has passed");
-        const uint64_t left_s = (*deadline_us_ - now_us) / 1'000'000 + 1;
-        if (timeout_s == 0 || left_s < timeout_s) timeout_s = left_s;
-    }
+    GRAPE_TRY(limit_time(request));
     const uint64_t cpu_us = report::thread_cpu_us();
     Result<reply::Reply> reply = execute_as_is(request, cluster_headers_);
     if (!reply.ok()) return reply;

@@ -124,7 +124,8 @@ class Call : public std::enable_shared_from_this<Call> {
     bool outlives_client(const request::Request& request) const {
         return request.is_internal && permission_.level == access::Level::manage;
     }
-    base::Status check_strict_mode(const request::Request& request) const;
+    base::Status check_strict_mode(const request::Request& request);
+    base::Status limit_time(request::Request& request) const;
     base::Status check_embedding(const request::Request& request) const;
     Workers::Kind kind_of_work() const;
     // Returns false if a worker must run the call.

@@ -57,6 +57,11 @@ class Call::ChangeStream {
         // soon.
         const uint64_t timeout_s = call_->services_.cluster != nullptr ? 1 : 0;
         base::Result<reply::Reply> reply = call_->execute({request_, {}, 0, timeout_s});
+        if (reply.status().reason() == base::Reason::rate_limit) {
+            // The stream waits for its tokens, and still sends heartbeats if it has a position.
+            if (!request_.position) return std::nullopt;
+            reply = reply::Reply{reply::ChangesReply{.position = *request_.position}};
+        }
         if (!reply.ok()) return rest::operation_error(reply.status());
         const auto& changes = std::get<reply::ChangesReply>(reply->body);
         const uint64_t now_us = base::Clock::system().monotonic_us();

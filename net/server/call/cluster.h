@@ -42,6 +42,11 @@ class Cluster : public rest::KeyStates {
     // Updates `headers.session`.
     virtual base::Result<reply::Reply> execute(const request::Request& request,
                                                ClusterHeaders& headers) = 0;
+    // Applies strict mode to a request that still has texts. Other errors may be wrong.
+    virtual base::Status check_with_texts(const request::Request& request,
+                                          ClusterHeaders& headers) = 0;
+    // Returns false if, as far as this node knows, strict mode was never set for the collection.
+    virtual bool may_be_strict(const std::string& collection) const = 0;
     // As in engine::Database.
     virtual base::Result<request::Bm25Texts> bm25_texts(const std::string& collection,
                                                         const std::string& vector,

@@ -6,6 +6,7 @@
 
 #include "core/base/split.h"
 #include "core/request/json_object.h"
+#include "core/request/strict_mode.h"
 #include "core/request/validate.h"
 #include "core/rest/errors.h"
 #include "core/rest/parameters.h"
@@ -271,6 +272,27 @@ bool is_snapshot_route(const rest::Match& match) {
 
 bool changes_snapshots(const rest::Match& match) {
     return is_snapshot_route(match) && match.route->method != "GET";
+}
+
+// Clients with global access can get the snapshots of all collections anyway.
+Status check_snapshots_allowed(const Services& services, const access::Rights& rights,
+                               const rest::Match& match) {
+    if (rights.everywhere != access::Level::none) return {};
+    const std::string_view operation = match.route->operation;
+    if (operation != "create_snapshot" && operation != "get_snapshot" &&
+        operation != "stream_snapshot")
+        return {};
+    const std::string name(match.part("collection_name"));
+    if (services.cluster != nullptr && !services.cluster->may_be_strict(name)) return {};
+    const Result<reply::Reply> reply = read_catalogue(services, request::GetCollection{name});
+    if (reply.status().reason() == base::Reason::no_collection) return {};  // it has no limits
+    GRAPE_TRY(reply.status());
+    const auto& limits = std::get<reply::CollectionInfo>(reply->body).config.strict_mode_config;
+    if (!limits) return {};
+    GRAPE_ASSIGN(const request::StrictMode mode, request::read_strict_mode(*limits));
+    if (!mode.enabled || mode.allow_snapshots) return {};
+    return Status::make_readonly("allow_snapshots: strict mode requires global access for the ",
+                                 "snapshots of '", name, "'");
 }
 
 HttpReply run_snapshot_route(Services& services, const rest::Match& match, std::string_view body,

@@ -11,6 +11,9 @@ namespace grape::net::server::call {
 bool is_snapshot_route(const rest::Match& match);
 // Whether it is one of these that can run after its response, with wait=false.
 bool changes_snapshots(const rest::Match& match);
+// Applies `allow_snapshots` of strict mode. It takes any route, and may block.
+base::Status check_snapshots_allowed(const Services& services, const access::Rights& rights,
+                                     const rest::Match& match);
 // A restore ends if `cancelled` is set; it may be null.
 rest::HttpReply run_snapshot_route(Services& services, const rest::Match& match,
                                    std::string_view body, const std::atomic<bool>* cancelled);

@@ -11,6 +11,7 @@
 #include "net/cluster/gateway/copies.h"
 #include "net/cluster/gateway/janitor.h"
 #include "net/cluster/gateway/restores.h"
+#include "net/cluster/gateway/text_checks.h"
 #include "net/server/cluster/open.h"
 #include "net/server/cluster/routes.h"
 
@@ -154,14 +155,7 @@ class ClusterNode final : public call::Cluster {
 
     Result<reply::Reply> execute(const request::Request& request,
                                  call::ClusterHeaders& headers) override {
-        if (host_.has_failed()) return host_.check_running();
-        if (!headers.is_monitoring) GRAPE_TRY(host_.check_not_sought());
-        GRAPE_TRY(headers.unconfirmed);
-        GRAPE_ASSIGN(Consistency consistency, consistency_of(headers));
-        consistency.arrival = arrival_of(headers);
-        consistency.is_local = headers.is_monitoring;
-        consistency.without_keys = headers.without_keys;
-        consistency.client = {engine::is_read(request) ? headers.cancelled : nullptr, headers.span};
+        GRAPE_ASSIGN(Consistency consistency, begin(request, headers));
         Result<reply::Reply> reply =
             net::cluster::gateway::execute(host_, defaults_, request, consistency);
         // A name may mean another vector now.
@@ -178,6 +172,18 @@ class ClusterNode final : public call::Cluster {
         for (const auto& [group, index] : consistency.session)
             headers.session += base::cat(headers.session.empty() ? "" : "_", group, '.', index);
         return reply;
+    }
+
+    Status check_with_texts(const request::Request& request,
+                            call::ClusterHeaders& headers) override {
+        GRAPE_ASSIGN(Consistency consistency, begin(request, headers));
+        return net::cluster::gateway::check_with_texts(host_, request, consistency);
+    }
+
+    bool may_be_strict(const std::string& collection) const override {
+        const std::shared_ptr<const Catalogue> catalogue = host_.view()->catalogue;
+        const net::cluster::Collection* found = catalogue->find_collection(collection);
+        return found != nullptr && found->is_strict;
     }
 
     // Only the shards know the models, so what cannot change any more is cached. Another node may
@@ -306,6 +312,18 @@ class ClusterNode final : public call::Cluster {
         request::Bm25Texts texts;
         uint64_t until_us = 0;
     };
+
+    Result<Consistency> begin(const request::Request& request, call::ClusterHeaders& headers) {
+        if (host_.has_failed()) return host_.check_running();
+        if (!headers.is_monitoring) GRAPE_TRY(host_.check_not_sought());
+        GRAPE_TRY(headers.unconfirmed);
+        GRAPE_ASSIGN(Consistency consistency, consistency_of(headers));
+        consistency.arrival = arrival_of(headers);
+        consistency.is_local = headers.is_monitoring;
+        consistency.without_keys = headers.without_keys;
+        consistency.client = {engine::is_read(request) ? headers.cancelled : nullptr, headers.span};
+        return consistency;
+    }
 
     uint64_t arrival_of(call::ClusterHeaders& headers) {
         if (headers.arrival == 0) headers.arrival = host_.mark();

@@ -6,6 +6,7 @@
 #include "core/base/limits.h"
 #include "core/rest/errors.h"
 #include "net/server/call/own_routes.h"
+#include "net/server/call/snapshot_routes.h"
 #include "net/server/grpc/from_json.h"
 #include "net/server/grpc/points_reply.h"
 #include "net/server/grpc/to_json.h"
@@ -150,6 +151,8 @@ std::optional<rest::Outcome> RouteCall::run_body(JsonValue body) {
     rest::Match match = method_.match;
     for (auto& [name, value] : match.parts) value = body.find(name)->as_string();
     if (!authorize(permission_, match.part("collection_name"))) return std::nullopt;
+    const base::Status allowed = call::check_snapshots_allowed(services_, rights(), match);
+    if (!allowed.ok()) return rest::operation_error(allowed);
     if (const JsonValue* wait = body.find("wait"))
         match.query = wait->as_bool() ? "wait=true" : "wait=false";
     std::string text;
