@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "core/base/check.h"
+#include "core/rest/key_states.h"
 #include "core/rest/keyed_request.h"
 
 namespace grape::rest {
@@ -13,7 +15,7 @@ using payload::PointId;
 
 namespace {
 
-constexpr size_t kPairsMax = 16'384, kFewTagsMax = 8;
+constexpr size_t kPairsMax = 16'384, kSentIdsMax = 262'144, kFewTagsMax = 8;
 constexpr uint64_t kPageIdsMin = 8, kPageIdsMax = 4096;
 
 // The stored ids of each wanted id, sorted. The keys are those of first_of(), so they have the
@@ -56,9 +58,32 @@ Status find_in_pages(const std::string& collection, StoredIds& found, const Exec
     return {};
 }
 
-// Each key has its own shards, so each is asked for each id. Small steps limit the memory.
+// Each key has its own shards, so each must get all ids. Steps limit the memory of the messages.
 Status find_in_shards(const std::string& collection, std::span<const PointId> ids,
                       std::span<const std::string> tags, StoredIds& found, const Execute& execute) {
+    const size_t step = std::max<size_t>(1, kSentIdsMax / ids.size());
+    const auto wanted = std::make_shared<query::Filter>();
+    wanted->must.emplace_back(has_id_in_any_key(ids));
+    const auto shared = std::make_shared<query::Filter>();  // whose copies do not copy the ids
+    shared->must.emplace_back(query::SubFilter{wanted});
+    request::ScrollPoints scroll;
+    scroll.collection = collection;
+    scroll.with_payload = {};
+    for (size_t first = 0; first < tags.size(); first += step) {
+        const auto some = tags.subspan(first, std::min(step, tags.size() - first));
+        scroll.filter = within({some.begin(), some.end()}, shared);
+        scroll.limit = ids.size() * some.size();
+        GRAPE_ASSIGN(const reply::ScrollReply page, run_own(scroll, execute));
+        GRAPE_DCHECK(!page.next_page_offset);
+        for (const reply::ReplyPoint& each : page.points)
+            found[first_of(each.id)].push_back(each.id);
+    }
+    return {};
+}
+
+// For the shards of older versions, which are asked for each pair of an id and a tag.
+Status find_by_pairs(const std::string& collection, std::span<const PointId> ids,
+                     std::span<const std::string> tags, StoredIds& found, const Execute& execute) {
     const size_t step = std::max<size_t>(1, kPairsMax / ids.size());
     for (size_t first = 0; first < tags.size(); first += step) {
         const auto some = tags.subspan(first, std::min(step, tags.size() - first));
@@ -83,6 +108,21 @@ std::vector<PointId> stored_ids(std::span<const PointId> ids, std::span<const st
     return out;
 }
 
+query::HasId has_stored_id(std::span<const PointId> ids, std::span<const std::string> tags) {
+    query::HasId out = {stored_ids(ids, tags)};
+    std::ranges::sort(out.ids);
+    return out;
+}
+
+query::HasId has_id_in_any_key(std::span<const PointId> ids) {
+    const std::string empty;
+    return has_stored_id(ids, {&empty, 1});
+}
+
+bool knows_empty_tags(const Execute& execute) {
+    return execute.key_states == nullptr || execute.key_states->knows_empty_tags();
+}
+
 Result<std::vector<PointId>> candidates_of(const std::string& collection,
                                            std::span<const PointId> ids,
                                            const request::ShardKeys& keys,
@@ -100,13 +140,16 @@ Result<std::vector<PointId>> candidates_of(const std::string& collection,
         in_order.push_back(&found[*first]);
     }
     if (distinct.empty()) return distinct;
-    GRAPE_TRY(keys.has_own_shards ? find_in_shards(collection, distinct, tags, found, execute)
+    const auto ask_shards = knows_empty_tags(execute) ? find_in_shards : find_by_pairs;
+    GRAPE_TRY(keys.has_own_shards ? ask_shards(collection, distinct, tags, found, execute)
                                   : find_in_pages(collection, found, execute));
     std::vector<PointId> out;
-    for (const std::vector<PointId>* stored : in_order) {
-        for (const PointId& each : *stored) {
+    for (size_t i = 0; i < distinct.size(); ++i) {
+        const size_t before = out.size();
+        for (const PointId& each : *in_order[i]) {
             if (std::ranges::binary_search(tags, request::tag_in(each))) out.push_back(each);
         }
+        if (out.size() == before) out.push_back(missing_id(distinct[i], tags));
     }
     return out;
 }

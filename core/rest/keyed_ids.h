@@ -11,7 +11,14 @@ namespace grape::rest {
 // Returns each id with each tag, in this order. An id that is too long for a tag is left out.
 std::vector<payload::PointId> stored_ids(std::span<const payload::PointId> ids,
                                          std::span<const std::string> tags);
-// The same, but if these are many, it leaves out those without a point. `tags` must be sorted.
+// Returns a condition for the points with these ids and one of the tags.
+query::HasId has_stored_id(std::span<const payload::PointId> ids,
+                           std::span<const std::string> tags);
+// The same for all tags, with one entry for each id. Only reads can use it, if knows_empty_tags().
+query::HasId has_id_in_any_key(std::span<const payload::PointId> ids);
+bool knows_empty_tags(const Execute& execute);
+// As stored_ids(), but if these are many, it leaves out those without a point. One remains for each
+// id, so that strict mode counts it. `tags` must be sorted.
 base::Result<std::vector<payload::PointId>> candidates_of(const std::string& collection,
                                                           std::span<const payload::PointId> ids,
                                                           const request::ShardKeys& keys,

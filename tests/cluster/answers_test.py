@@ -233,6 +233,28 @@ def a_failed_move_between_regions_leaves_one_copy(folder):
         assert cluster[2].count() == 0
 
 
+def check_has_id_without_a_key(server, keys, wanted):
+    """`keys` has the ids of each key. Strict mode shows how many ids the shards get."""
+    limits = {"enabled": True, "condition_max_size": len(wanted), "max_query_limit": 999}
+    assert server.send("PATCH", "/collections/c", {"strict_mode_config": limits}).result
+    stored = [each for own in keys.values() for each in own]
+    has_id = {"has_id": wanted}
+    for condition, is_wanted in [({"must": has_id}, True), ({"must_not": {"should": has_id}}, False)]:
+        matching = [each for each in stored if (each in wanted) == is_wanted]
+        assert server.send("POST", f"{POINTS}/count", {"filter": condition}).result["count"] == len(matching)
+        page = server.send("POST", f"{POINTS}/scroll", {"filter": condition, "limit": 999}).result
+        assert {each["id"] for each in page["points"]} == set(matching)
+        search = {"prefetch": {"query": [1, 1], "filter": condition, "limit": 999}, "limit": 999,
+                  "query": {"formula": {"sum": [1, has_id]}}}
+        hits = server.send("POST", f"{POINTS}/query", search).result["points"]
+        assert {each["score"] for each in hits} == {1 + is_wanted} and {each["id"] for each in hits} <= set(matching)
+    # Ids without points count too.
+    missing = list(range(5000, 6000))
+    assert server.send("POST", f"{POINTS}/count", {"filter": {"must": {"has_id": missing}}}).status == 400
+    assert server.send("POST", POINTS, {"ids": missing}).status == 400
+    assert server.send("POST", POINTS, {"ids": missing[1:]}).result == []
+
+
 def many_ids_without_a_shard_key_give_the_points_of_the_first_keys(folder):
     draw = random.Random(os.environ["GRAPE_SEED"])
     ids = [*range(300), *(f"{draw.choice(['a', 'a!', 'a@', 'b#'])}{'z' * draw.randrange(3)}{i}" for i in range(300)),
@@ -251,3 +273,4 @@ def many_ids_without_a_shard_key_give_the_points_of_the_first_keys(folder):
                 expected = [(each, key) for each in dict.fromkeys(wanted)
                             for key in [key for key in sorted(selected or keys) if each in keys[key]][:1]]
                 assert [(each["id"], each["shard_key"]) for each in found] == expected
+            check_has_id_without_a_key(server, keys, draw.sample(ids, 150))

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "core/engine/read/example_reader.h"
+#include "core/engine/read/ids_of_keys.h"
 #include "core/engine/read/order_field.h"
 #include "core/query/formula/evaluate.h"
 #include "core/query/text_ranking.h"
@@ -278,7 +279,9 @@ Status QueryPlanner::plan_order(const Request& request, const FieldPath& at, que
         return {};
     }
     if (const auto* formula = std::get_if<request::FormulaQuery>(&request.query)) {
-        stage.order = plan_formula(reader_, *formula, query_at, view_.part);
+        GRAPE_ASSIGN(const request::FormulaQuery stored,
+                     with_ids_of_keys(reader_.services(), reader_.shard(), *formula));
+        stage.order = plan_formula(reader_, stored, query_at, view_.part);
         return {};
     }
     if (std::holds_alternative<request::RandomSample>(request.query)) {

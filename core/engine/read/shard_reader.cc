@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/engine/read/ids_of_keys.h"
+
 namespace grape::engine::read {
 
 using base::Result;
@@ -75,7 +77,7 @@ Result<std::optional<uint32_t>> ShardReader::find_row(const payload::PointId& id
 
 ShardReader::ShardReader(const snapshot::Services& services, const ReadView& view,
                          const snapshot::Collection& collection, const snapshot::ShardState& state)
-    : shard_(open_shard(services, view, collection, state)) {
+    : services_(services), shard_(open_shard(services, view, collection, state)) {
     if (!services.memory_is_limited() || view.ignores_memory_limit) return;
     memory_ = std::make_shared<base::MemoryHold>(services.hold_for_request());
 }
@@ -85,8 +87,10 @@ Result<std::unique_ptr<query::RowFilter>> ShardReader::filter(const request::Fil
     const bool is_empty = filter == nullptr || filter->empty();
     if (is_empty && !expired_) return std::unique_ptr<query::RowFilter>();
     const query::Filter all;  // the result is exact, and so does not refer to it
+    GRAPE_ASSIGN(const request::FilterPtr stored, with_ids_of_keys(services_, shard_, filter));
+    if (stored != filter) stored_filters_.push_back(stored);
     GRAPE_ASSIGN(auto rows,
-                 query::RowFilter::make(is_empty ? all : *filter, shard_, may_defer && !expired_));
+                 query::RowFilter::make(is_empty ? all : *stored, shard_, may_defer && !expired_));
     if (expired_) rows->exclude(*expired_);
     return rows;
 }

@@ -25,6 +25,7 @@ class ShardReader {
                                                            const std::string& name);
 
     const snapshot::Collection& collection() const { return shard_.collection(); }
+    const snapshot::Services& services() const { return services_; }
     const snapshot::ShardSnapshot& shard() const { return shard_; }
     // Whether the next two functions leave out rows that have expired.
     bool hides_rows() const { return expired_.has_value(); }
@@ -54,9 +55,11 @@ class ShardReader {
     base::Status find_expired(uint64_t now_ms);
     base::Status find_expired_at(uint64_t time_ms);
 
+    const snapshot::Services& services_;
     const snapshot::ShardSnapshot shard_;
     std::optional<index::field::RowBitset> expired_;
-    reply::ReplyMemory memory_;  // null: no limit
+    mutable std::vector<request::FilterPtr> stored_filters_;  // results of filter() refer to them
+    reply::ReplyMemory memory_;                               // null: no limit
 };
 
 }  // namespace grape::engine::read
