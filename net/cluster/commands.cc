@@ -1,6 +1,7 @@
 #include "net/cluster/commands.h"
 
 #include <algorithm>
+#include <numeric>
 #include <set>
 #include <utility>
 
@@ -105,12 +106,19 @@ Status run(Catalogue& catalogue, const AddCollection& command) {
     Shard pattern;
     pattern.collection = command.name;
     if (command.regions == nullptr) return add_shards(catalogue, command, pattern, {});
-    const uint64_t shards = uint64_t{command.region_count} * command.shards;
+    const std::vector<uint32_t>& counts = command.region_shards;
+    if (!counts.empty() && counts.size() != command.region_count)
+        return Status::make_invalid("placement: needs one number of shards for each region");
+    const uint64_t shards = counts.empty()
+                                ? uint64_t{command.region_count} * command.shards
+                                : std::accumulate(counts.begin(), counts.end(), uint64_t{0});
     if (shards == 0 || shards > kShardsMax)
         return Status::make_limit("shard_number: ", shards, " is not between 1 and ", kShardsMax);
+    AddCollection part = command;
     for (uint32_t region = 0; region < command.region_count; ++region) {
         pattern.key = key_of_region(region);
-        GRAPE_TRY(add_shards(catalogue, command, pattern, {}));
+        if (!counts.empty()) part.shards = counts[region];
+        GRAPE_TRY(add_shards(catalogue, part, pattern, {}));
     }
     return {};
 }
@@ -273,7 +281,7 @@ uint64_t format_of(const Command& command) {
     if ((key != nullptr && key->is_partial) || std::holds_alternative<AdvanceKey>(command))
         return 3;
     const auto* add = std::get_if<AddCollection>(&command);
-    if (add != nullptr && add->regions != nullptr) return 2;
+    if (add != nullptr && add->regions != nullptr) return add->region_shards.empty() ? 2 : 5;
     Writer out(0);
     out.put(command);
     return out.has_dropped || out.is_unreadable ? 1 : 0;

@@ -35,7 +35,8 @@ struct AddCollection {
     static constexpr size_t first_late = 7;
     bool has_keys = false;  // `shards` must be 1
     raft::Data regions = nullptr;
-    uint32_t region_count = 0;  // each region gets `shards` shards
+    uint32_t region_count = 0;                 // each region gets `shards` shards
+    std::vector<uint32_t> region_shards = {};  // unless empty, each gets this number instead
 };
 
 // Returns Code::not_found if there is no such collection.

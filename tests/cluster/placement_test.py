@@ -87,6 +87,33 @@ def ranges_give_the_answers_of_a_single_server(folder):
         cluster.check_agreement()
 
 
+def a_restore_gives_each_range_its_number_of_shards(folder):
+    def regions(name):
+        return sorted(each["region"] for each in cluster.replicas(name))
+
+    def split(name, expected):
+        assert node.send("POST", f"/collections/{name}/cluster", SPLIT).result
+        wait_until(lambda: regions(name) == expected
+                   and not node.send("GET", f"/collections/{name}/cluster").result.get("resharding_operations"))
+
+    points = [{"id": each, "vector": [each, 1], "payload": {"book": {"year": 15}}} for each in range(50)]
+    with Cluster(folder, size=1) as cluster, Server(folder) as single:
+        node = cluster[1]
+        cluster.create(placement=BY_YEAR)
+        assert node.send("PUT", "/collections/c/points", {"points": points}).result
+        expected = [0, 1, 2, 3]
+        for name, copy in (("c", "d"), ("d", "e")):
+            wait_until(lambda name=name: sum(each["points_count"] for each in cluster.replicas(name)) == 50)
+            split(name, expected := sorted([*expected, 1]))
+            assert restore(node, copy, take_snapshot(node, f"/collections/{name}")).result
+            assert regions(copy) == expected and cluster.ids(copy) == set(range(50))
+        # Like older snapshots, that of a single server has no numbers for the regions.
+        config = {"vectors": {"size": 2, "distance": "Dot"}, "placement": BY_YEAR, "shard_number": 9}
+        assert single.send("PUT", "/collections/c", config).result
+        assert restore(node, "old", take_snapshot(single, "/collections/c")).result
+        assert regions("old") == [0, 0, 1, 1, 2, 2, 3, 3]
+
+
 def a_search_asks_only_the_ranges_of_its_filter(folder):
     months = [f"2026-{month:02}-01T00:00:00Z" for month in range(2, 7)]
     with Cluster(folder, size=1) as cluster:

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/request/bm25_options.h"
+#include "core/request/json_object.h"
 #include "core/request/message_rules.h"
 #include "core/request/strict_mode.h"
 #include "net/cluster/gateway/gateway.h"
@@ -178,6 +179,22 @@ Status no_feed_with_regions() {
     return Status::make_unsupported("change_feed_commits: not supported with a placement");
 }
 
+// Older snapshots lack the setting, and then get an empty list.
+Result<std::vector<uint32_t>> read_region_shards(const JsonValue& settings, uint32_t regions) {
+    std::vector<uint32_t> out;
+    const JsonValue* list = settings.find(kRegionShardsSetting);
+    if (list == nullptr) return out;
+    const request::FieldPath root, at(root, kRegionShardsSetting);
+    GRAPE_TRY(request::expect_kind(*list, base::JsonKind::array, at));
+    if (list->items().size() != regions)
+        return Status::make_invalid(at.say("needs a number for each of ", regions, " regions"));
+    for (const JsonValue& each : list->items()) {
+        GRAPE_ASSIGN(const uint64_t count, request::read_integer(each, at, 1, kShardsMax));
+        out.push_back(static_cast<uint32_t>(count));
+    }
+    return out;
+}
+
 Status plan_regions(const Context& context, const request::CollectionConfig& config,
                     const JsonValue& placement, const Sample* sample, AddCollection& add) {
     if (add.has_keys) return Status::make_invalid("placement: not allowed with shard keys");
@@ -188,6 +205,8 @@ Status plan_regions(const Context& context, const request::CollectionConfig& con
     add.regions = regions.encoded();
     add.region_count = regions.count();
     add.shards = std::max(add.shards / regions.count(), 1u);
+    if (sample == nullptr || context.host.view()->catalogue->format < 5) return {};
+    GRAPE_ASSIGN(add.region_shards, read_region_shards(*config.qdrant_settings, regions.count()));
     return {};
 }
 
@@ -236,7 +255,7 @@ Result<reply::CollectionInfo> describe_here(const Sharded& shards) {
 // Replaces what the first shard has stored by what the catalogue says.
 void describe_layout(const Sharded& shards, JsonValue& settings) {
     std::erase_if(settings.members(), [](const JsonValue::Member& each) {
-        return each.first == host::kOwnershipSetting ||
+        return each.first == host::kOwnershipSetting || each.first == kRegionShardsSetting ||
                each.first.starts_with(request::kShardKeySetting);
     });
     JsonValue layout = JsonValue::make_object();

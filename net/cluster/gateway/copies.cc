@@ -1,6 +1,8 @@
 #include "net/cluster/gateway/copies.h"
 
+#include "core/base/check.h"
 #include "net/cluster/gateway/collections.h"
+#include "net/cluster/gateway/regions.h"
 
 namespace grape::net::cluster::gateway {
 
@@ -8,6 +10,25 @@ using base::Result;
 using base::Status;
 
 namespace {
+
+// A restore learns centroids again, with a region for each shard, so only ranges need this.
+Status note_region_shards(const Catalogue& catalogue, const Collection& collection,
+                          base::JsonValue& settings) {
+    if (collection.regions == nullptr) return {};
+    GRAPE_ASSIGN(const Regions regions, Regions::decode(collection.regions));
+    if (!std::holds_alternative<Ranges>(regions.rule())) return {};
+    std::vector<uint64_t> counts(regions.count());
+    for (const GroupId each : collection.shards) {
+        const uint32_t region = region_of(catalogue.shards.at(each));
+        if (region >= counts.size()) return Status::make_corrupt("cluster: a shard has no region");
+        ++counts[region];
+    }
+    GRAPE_DCHECK(settings.find(kRegionShardsSetting) == nullptr);
+    base::JsonValue list = base::JsonValue::make_array();
+    for (const uint64_t each : counts) list.items().push_back(base::JsonValue::of_unsigned(each));
+    settings.members().emplace_back(kRegionShardsSetting, std::move(list));
+    return {};
+}
 
 // The first shard gives the settings.
 Status merge_copy(host::Host& host, const Catalogue& catalogue, GroupId group, bool is_first,
@@ -25,6 +46,8 @@ Status merge_copy(host::Host& host, const Catalogue& catalogue, GroupId group, b
             place_of(host, {.first_shard = catalogue.collections.at(name).shards.front()});
         GRAPE_ASSIGN(const auto whole, get_from(cluster, request::GetCollection{name}));
         info.config.qdrant_settings = whole.config.qdrant_settings;
+        GRAPE_TRY(note_region_shards(catalogue, catalogue.collections.at(name),
+                                     *info.config.qdrant_settings));
         add_models(info.config, whole.config);
         GRAPE_ASSIGN(const auto create, creation_like(info, name));
         GRAPE_TRY(target(create).status());

@@ -12,6 +12,8 @@ namespace grape::net::cluster::gateway {
 
 // The member of `qdrant_settings` with the placement, as the client has sent it.
 inline constexpr std::string_view kPlacementSetting = "placement";
+// The member that a snapshot adds for ranges: an array with the number of shards of each region.
+inline constexpr std::string_view kRegionShardsSetting = "region_shards";
 
 // This struct is stored: see codec.h.
 struct Ranges {
