@@ -4,7 +4,7 @@ import os
 
 from cluster_support import Cluster
 from strict_test import (KEYS, Provider, check_changes, check_lookups, check_offsets, check_snapshots, check_texts,
-                         embedder_of)
+                         embedder_of, fill)
 
 LAYOUTS = [{"shard_number": 1, "replication_factor": 1}, {"shard_number": 3, "replication_factor": 1}]
 
@@ -25,6 +25,14 @@ def the_offset_has_its_own_limit(folder):
 
 def lookups_take_the_credits_of_their_source(folder):
     in_each_layout(folder, check_lookups, [*LAYOUTS, {"keys": ["a", "b"], "replication_factor": 1}])
+
+
+def a_failed_lookup_in_a_batch_does_not_use_the_searched_collection(folder):
+    with Cluster(folder, 1) as cluster:
+        fill(cluster[1], "c")
+        fill(cluster[1], "source", count=1)
+        batch = {"searches": [{"query": 5, "lookup_from": {"collection": "source"}}]}
+        assert cluster[1].send("POST", "/collections/c/points/query/batch", batch).status == 404
 
 
 def changes_have_their_own_rate(folder):

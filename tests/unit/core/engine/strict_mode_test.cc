@@ -118,5 +118,26 @@ TEST(StrictMode, tokens_return_with_time) {
     EXPECT_TRUE(is_error(database.run({pairs("c", 0, 1), {}}), "GRAPE_E_BUSY"));
 }
 
+TEST(StrictMode, a_debt_of_changes_lasts_until_it_is_paid) {
+    constexpr uint64_t kMinuteUs = 60'000'000;
+    TestDatabase database;
+    make_pairs_collection(database, "c");
+    database.run(R"({"update_collection":{"collection_name":"c","change_feed_commits":9}})");
+    set_limits(database, R"("enabled":true,"changes_rate_limit":10,"read_rate_limit":1)");
+    const std::string position =
+        database.ask<reply::ChangesReply>(request::GetChanges{"c"}).position;
+    database.run({pairs("c", 0, 40), {}});
+    const request::Request changes = {request::GetChanges{"c", {}, position}, {}};
+    EXPECT_FALSE(is_refused(database.run(changes)));
+    fake_clock().now_us += 2 * kMinuteUs;
+    // This makes a new bucket, and old ones are removed then.
+    EXPECT_EQ(database.run(R"({"count_points":{"collection_name":"c"}})"), R"({"count":40})");
+    EXPECT_EQ(database.run(changes),
+              "GRAPE_E_BUSY: changes_rate_limit: the request needs 1 tokens, but strict mode has 0 "
+              "left; try again in 66 s");
+    fake_clock().now_us += 2 * kMinuteUs;
+    EXPECT_FALSE(is_refused(database.run(changes)));
+}
+
 }  // namespace
 }  // namespace grape::engine
