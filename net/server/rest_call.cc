@@ -122,7 +122,11 @@ class RestCall final : public call::Call {
         if (call::changes_snapshots(*match_)) return change_snapshots(*body);
         std::optional<rest::HttpReply> reply =
             call::run_own_route(services_, *match_, *body, executor());
-        if (!reply) reply = rest::respond(*match_, *body, executor());
+        if (!reply) {
+            guess_keys();
+            reply = rest::respond(*match_, *body, executor());
+            if (!has_guessed_right()) reply = rest::respond(*match_, *body, executor());
+        }
         if (!is_deferred() && has_room_for(reply->body.size())) send(*std::move(reply));
     }
 

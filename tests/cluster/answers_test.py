@@ -56,6 +56,11 @@ def a_paused_node_uses_the_present_aliases_and_shard_keys(folder):
         assert counted == (200, {"count": 1})
         status, found = send_after_pause(node, lambda: add_key(7), "POST", POINTS, {"ids": [7]})
         assert status == 200 and len(found) == 1
+        named = {"ids": [8], "shard_key": 8}
+        status, found = send_after_pause(node, lambda: add_key(8), "POST", POINTS, named)
+        assert status == 200 and len(found) == 1
+        deletion = ("POST", "/collections/c/shards/delete", {"shard_key": 8})
+        assert send_after_pause(node, lambda: cluster[1].send(*deletion), "POST", POINTS, named)[0] != 200
         status, found = send_after_pause(node, lambda: point_to("c"), "POST", "/collections/live/points/scroll", {})
         assert status == 503 or [each["id"] for each in found["points"]] == [7]
 

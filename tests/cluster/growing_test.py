@@ -1,8 +1,10 @@
 """Checks splits, changes of the replication factor, shard keys, zones, gateways, feeds and encryption."""
 
+import concurrent.futures
 import os
 import pathlib
 import random
+import signal
 import time
 
 from cluster_support import Cluster, Load
@@ -123,6 +125,25 @@ def a_key_encrypts_logs_replicas_and_copies(folder):
         assert cluster.ids("d") == set(range(2000))
     files = [each for each in pathlib.Path(folder).rglob("*") if each.is_file()]
     assert not [each for each in files if secret.encode() in each.read_bytes()]
+
+
+def grpc_reads_of_a_paused_node_use_the_present_shard_keys(folder):
+    with Cluster(folder) as cluster, concurrent.futures.ThreadPoolExecutor() as pool:
+        cluster.create(sharding_method="custom")
+        client = QdrantClient(cluster[3].host, port=cluster[3].port, grpc_port=cluster[3].grpc_port, prefer_grpc=True,
+                              timeout=60)
+        for key in (1, 2, 3):
+            assert client.count("c").count == key - 1
+            cluster[3].process.send_signal(signal.SIGSTOP)
+            try:
+                assert cluster[1].send("PUT", "/collections/c/shards", {"shard_key": key}).result
+                point = {"shard_key": key, "points": [{"id": 1, "vector": [1, 2]}]}
+                assert cluster[1].send("PUT", "/collections/c/points", point).result
+                counted = pool.submit(client.count, "c", shard_key_selector=key)
+                time.sleep(0.1)  # for the request to arrive
+            finally:
+                cluster[3].process.send_signal(signal.SIGCONT)
+            assert counted.result().count == 1
 
 
 def grpc_changes_replicas(folder):

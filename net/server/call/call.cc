@@ -380,6 +380,15 @@ Result<request::Bm25Texts> Call::bm25_texts(const std::string& collection,
     return services_.database->bm25_texts(collection, vector);
 }
 
+bool Call::guess_keys() {
+    return cluster_headers_.guesses_keys =
+               services_.cluster != nullptr && !may_write() && is_plain();
+}
+
+bool Call::has_guessed_right() {
+    return !cluster_headers_.guesses_keys || services_.cluster->has_guessed_right(cluster_headers_);
+}
+
 rest::Execute Call::executor() {
     const auto keys = [this](const std::string& name) -> request::ShardKeysPtr {
         if (rights_.on(name) == access::Level::none) return nullptr;  // the request is refused

@@ -90,6 +90,11 @@ class Call : public std::enable_shared_from_this<Call> {
     bool reserve_for(std::string_view json, uint64_t more_bytes = 0);
     // For run(). These run requests with the rights of the client.
     rest::Execute executor();
+    // A plain read in a cluster uses the shard keys that this node has, so that its messages for
+    // the shards can confirm them. Returns whether it does.
+    bool guess_keys();
+    // Returns false if the read must run again, because those keys were out of date.
+    bool has_guessed_right();
     base::Result<reply::Reply> execute(request::Request&& request);
     base::Result<request::Bm25Texts> bm25_texts(const std::string& collection,
                                                 const std::string& vector);

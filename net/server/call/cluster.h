@@ -24,6 +24,11 @@ struct ClusterHeaders {
     base::Status unconfirmed = {};                 // why shard_keys() has no current catalogue
     trace::Context span = {};                      // of the request; not valid without traces
     const std::atomic<bool>* cancelled = nullptr;  // unless null, it ends a read
+    // While this is set, shard_keys() does not wait. It notes what it has returned, and the index
+    // of the oldest catalogue that it has used.
+    bool guesses_keys = false;
+    std::vector<std::pair<std::string, request::ShardKeysPtr>> guessed_keys = {};
+    uint64_t guessed_index = 0;
 
     // Must be called before each request of a stream.
     void begin_request() {
@@ -54,6 +59,8 @@ class Cluster : public rest::KeyStates {
     // If this fails, it returns null, and execute() reports the error.
     virtual request::ShardKeysPtr shard_keys(const std::string& collection,
                                              ClusterHeaders& headers) = 0;
+    // Ends the guessing, and returns whether the guessed keys are current.
+    virtual bool has_guessed_right(ClusterHeaders& headers) = 0;
     // Returns nothing if this is not a route about the cluster.
     virtual std::optional<rest::HttpReply> run_route(const rest::Match& match,
                                                      std::string_view body) = 0;

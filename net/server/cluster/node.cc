@@ -233,7 +233,9 @@ class ClusterNode final : public call::Cluster {
                                      call::ClusterHeaders& headers) override {
         std::shared_ptr<const Catalogue> catalogue = host_.view()->catalogue;
         const net::cluster::Collection* known = catalogue->find_collection(collection);
-        if (is_linearizable(headers) && (known == nullptr || known->has_keys)) {
+        const bool guesses = headers.guesses_keys && is_linearizable(headers) && known != nullptr &&
+                             known->has_keys && !has_switching_key(*known);
+        if (is_linearizable(headers) && !guesses && (known == nullptr || known->has_keys)) {
             if (!confirm(headers).ok()) return nullptr;
             catalogue = host_.view()->catalogue;
             known = catalogue->find_collection(collection);
@@ -254,8 +256,23 @@ class ClusterNode final : public call::Cluster {
             tags.insert(catalogue->shards.at(each).key);
         tags.erase("");
         for (const auto& [tag, phase] : known->inactive_keys) tags.erase(tag);
-        return std::make_shared<const request::ShardKeys>(
+        auto keys = std::make_shared<const request::ShardKeys>(
             request::ShardKeys{{tags.begin(), tags.end()}, true});
+        if (guesses && headers.guessed_keys.empty()) headers.guessed_index = catalogue->index;
+        if (guesses) headers.guessed_keys.emplace_back(collection, keys);
+        return keys;
+    }
+
+    bool has_guessed_right(call::ClusterHeaders& headers) override {
+        headers.guesses_keys = false;
+        const auto guessed = std::exchange(headers.guessed_keys, {});
+        if (guessed.empty()) return true;
+        if (!confirm(headers).ok()) return false;
+        return host_.view()->catalogue->index == headers.guessed_index ||
+               std::ranges::all_of(guessed, [&](const auto& each) {
+                   const request::ShardKeysPtr now = shard_keys(each.first, headers);
+                   return now != nullptr && now->tags == each.second->tags;
+               });
     }
 
     Result<rest::KeyState> key_state(const std::string& collection,

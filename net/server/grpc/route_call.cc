@@ -141,9 +141,13 @@ void RouteCall::run() {
     std::string bytes = take_body();
     const std::optional<Frame> frame = only_frame(bytes);
     std::optional<JsonValue> body = frame ? read_body(*frame) : std::nullopt;
-    std::string().swap(bytes);
     if (!body) return;
+    if (!guess_keys()) std::string().swap(bytes);
     std::optional<rest::Outcome> outcome = run_body(*std::move(body));
+    if (outcome && !has_guessed_right()) {
+        body = read_body(*frame);
+        outcome = body ? run_body(*std::move(body)) : std::nullopt;
+    }
     if (outcome && !is_deferred()) respond(*std::move(outcome));
 }
 
