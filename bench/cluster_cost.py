@@ -88,15 +88,20 @@ def measure(setups: dict[str, tuple[list[Any], int]], points: int) -> None:
                                      for each, base in zip(row, costs["single server"], strict=True)))
 
 
-def measure_gateway(cluster: Any) -> None:
-    """Each shard is then asked over the network, as in a large cluster."""
+def measure_gateway(cluster: Any, small: Any) -> None:
+    """Each shard is then asked over the network, as in a large cluster. `small` is an empty single server."""
+    points = [{"id": i, "vector": row, "payload": {"kind": "k1"}} for i, row in enumerate(vectors(100))]
+    assert small.send("PUT", "/collections/c", {"vectors": {"size": DIM, "distance": "Cosine"}}).result
+    assert small.send("PUT", "/collections/c/points", {"points": points}).result
     cluster.settings["cluster__gateway"] = True
     cluster.start(4)
     nodes, bodies = list(cluster.nodes.values()), [{"query": each, "with_payload": True} for each in vectors(SEARCHES)]
     wait_until_idle(nodes)
-    rounds = [[search_us(nodes, bodies, cluster[entry]) for entry in (1, 4)] for _ in range(ROUNDS)]
-    local, remote = map(statistics.median, zip(*rounds, strict=True))
+    rounds = [[search_us([small], bodies), *(search_us(nodes, bodies, cluster[entry]) for entry in (1, 4))]
+              for _ in range(ROUNDS)]
+    least, local, remote = map(statistics.median, zip(*rounds, strict=True))
     print(f"6 shards, through a node that has them: {local:.0f} µs; through a gateway: {remote:.0f} µs")
+    print(f"each remote shard adds {(remote - local) / 6:.0f} µs; a search of 100 points takes {least:.0f} µs")
 
 
 def main() -> None:
@@ -107,13 +112,13 @@ def main() -> None:
     os.environ["GRAPE_SERVER"] = arguments.server
     points = arguments.points
     with contextlib.ExitStack() as stack:
-        folders = [stack.enter_context(tempfile.TemporaryDirectory(prefix="grape-bench-")) for _ in range(3)]
+        folders = [stack.enter_context(tempfile.TemporaryDirectory(prefix="grape-bench-")) for _ in range(4)]
         setups = {"single server": ([stack.enter_context(support.Server(folders[0]))], 1)}
-        for folder, shards in zip(folders[1:], (1, 6), strict=True):
+        for folder, shards in zip(folders[1:3], (1, 6), strict=True):
             cluster = stack.enter_context(support.Cluster(folder))
             setups[f"{shards} shards"] = (list(cluster.nodes.values()), shards)
         measure(setups, points)
-        measure_gateway(cluster)
+        measure_gateway(cluster, stack.enter_context(support.Server(folders[3])))
 
 
 if __name__ == "__main__":

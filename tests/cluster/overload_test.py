@@ -99,3 +99,16 @@ def searches_of_remote_shards_return_the_right_payloads(folder):
                 body = {"query": [1, 0], "limit": 5, "offset": offset, "with_payload": True}
                 found = cluster[3].send("POST", f"{POINTS}/query", body).result["points"]
                 assert [each["payload"] for each in found] == [each["payload"] for each in points[::-1][offset:][:5]]
+
+
+def slow_reads_of_remote_shards_finish_after_quick_ones(folder):
+    """Shards that were quick share a thread, on which each gets little time."""
+    slow = {"should": [{"nested": {"key": "list", "filter": {"must": {"key": "n", "range": {"lt": 2 - i}}}}}
+                       for i in reversed(range(30))]}
+    points = [{"id": i, "vector": [1, 1], "payload": {"list": [{"n": i % 4}] * 20}} for i in range(4000)]
+    with WithGateway(folder) as cluster:
+        cluster.create(shard_number=8)
+        assert cluster[1].send("PUT", POINTS, {"points": points}).result
+        for _ in range(3):
+            assert cluster[3].count() == 4000
+            assert cluster[3].send("POST", f"{POINTS}/count", {"filter": slow}).result == {"count": 2000}

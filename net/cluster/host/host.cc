@@ -24,7 +24,6 @@ namespace {
 constexpr uint64_t kInspectEveryMs = 1000;
 constexpr uint64_t kInspectionsPerExpiry = 15;
 constexpr uint64_t kAnnounceTimeoutMs = 1000, kAddNodeTimeoutMs = 10'000, kMoveNodeTimeoutMs = 2000;
-thread_local bool is_stepping = false;  // this thread runs Host::step()
 constexpr uint64_t kNewMs = 3'600'000;
 
 // A file that only takes up space, so that a node can start on a full disk and delete a collection.
@@ -190,14 +189,17 @@ Host::Host(Options options)
                     }
                     step_here();
                 }}),
-      shards_(options_, network_, [this](Event event) {
-          if (Call* call = std::get_if<Call>(&event)) call->id = ++last_call_;
-          if (has_failed_) return;
-          if (is_stepping || !std::holds_alternative<Answered>(event))
-              return events_.put(std::move(event));
-          events_.put_quietly(std::move(event));
-          step_here();
-      }) {
+      shards_(
+          options_, network_,
+          [this](Event event) {
+              if (Call* call = std::get_if<Call>(&event)) call->id = ++last_call_;
+              if (!has_failed_) events_.put(std::move(event));
+          },
+          [this](std::vector<Answered> answers) {
+              if (has_failed_) return;
+              for (Answered& each : answers) events_.put_quietly(std::move(each));
+              step_here();
+          }) {
     options_.fail = [this, report = std::move(options_.fail)](const Status& failure) {
         if (!has_failed_.exchange(true)) report(failure);
         halt();
@@ -489,7 +491,6 @@ void Host::step_here() {
 void Host::step(bool ticks) {
     if (has_failed_) return;
     const uint64_t now_ms = monotonic_ms();
-    is_stepping = true;
     for (Event& each : events_.take()) node_->step(now_ms, std::move(each));
     if (ticks) {
         node_->step(now_ms, Tick{});
@@ -498,7 +499,6 @@ void Host::step(bool ticks) {
         if (now_ms >= next_inspection_ms_) inspect_shards(now_ms);
     }
     carry_out(node_->take_effects());
-    is_stepping = false;
 }
 
 void Host::carry_out(Effects effects) {
@@ -519,6 +519,7 @@ void Host::carry_out(Effects effects) {
         }
         shards_.start(std::move(each), catalogue);
     }
+    shards_.start_short_reads();
     if (!effects.batch.empty()) batches_.put(std::move(effects.batch));
     for (auto& [to, message] : effects.messages) {
         const auto node = catalogue.nodes.find(to);

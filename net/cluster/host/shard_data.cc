@@ -383,11 +383,13 @@ raft::Data ShardData::find_expired() {
                            open->ownership.splits});
 }
 
-raft::Data ShardData::read(std::string_view bytes, const std::atomic<bool>* cancelled) const {
+raft::Data ShardData::read(std::string_view bytes, const std::atomic<bool>* cancelled,
+                           uint64_t budget_us) const {
     const bool is_check = bytes.starts_with(kCheckMark);
     const Result<request::Request> request = decode_request(bytes.substr(is_check ? 1 : 0));
-    const std::optional<ShardReply> reply =
-        request.ok() ? read(*request, is_check, cancelled) : ShardReply{request.status()};
+    const std::optional<ShardReply> reply = request.ok()
+                                                ? read(*request, is_check, cancelled, budget_us)
+                                                : ShardReply{request.status()};
     if (!reply) return nullptr;
     const raft::Data result = encode_reply(*reply, node_.format());
     if (result->size() <= link::kDataBytesMax) return result;
@@ -397,7 +399,8 @@ raft::Data ShardData::read(std::string_view bytes, const std::atomic<bool>* canc
 }
 
 std::optional<ShardReply> ShardData::read(const request::Request& request, bool is_check,
-                                          const std::atomic<bool>* cancelled) const {
+                                          const std::atomic<bool>* cancelled,
+                                          uint64_t budget_us) const {
     const std::shared_ptr<const Open> open = current();
     if (open == nullptr || open->collection.empty() || is_shunned_) return std::nullopt;
     const Ownership& before = open->ownership;
@@ -411,7 +414,8 @@ std::optional<ShardReply> ShardData::read(const request::Request& request, bool 
         return ShardReply{allowed, reply::WriteReply()};
     }
     const uint64_t begin_us = now_us();
-    Result<reply::Reply> reply = open->database->execute(request, cancelled);
+    Result<reply::Reply> reply = budget_us != 0 ? open->database->try_short_read(request, budget_us)
+                                                : open->database->execute(request, cancelled);
     busy_us_ += read_us_ = now_us() - begin_us;
     // Points are deleted only after the new state is published.
     const std::shared_ptr<const Open> after = current();
@@ -423,6 +427,7 @@ std::optional<ShardReply> ShardData::read(const request::Request& request, bool 
     const request::SearchPart* part = request.part.get();
     if (code == Code::cancelled && part != nullptr && part->counts_words && part->words)
         return ShardReply{{}, reply::QueryReply(), {}, part->words};
+    if (code == Code::cancelled && budget_us != 0) return std::nullopt;
     if (!reply.ok()) return ShardReply{reply.status()};
     return ShardReply{{}, std::move(reply->body), open->distance_vectors};
 }

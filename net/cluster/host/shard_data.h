@@ -94,9 +94,12 @@ class ShardData {
 
     // These run a read or a check. They return nothing if this replica cannot answer, but another
     // one may. The status is Code::retry if a split has made the sender's catalogue out of date.
-    raft::Data read(std::string_view request, const std::atomic<bool>* cancelled) const;
+    // Unless `budget_us` is 0, they also return nothing for a read that needs more time.
+    raft::Data read(std::string_view request, const std::atomic<bool>* cancelled,
+                    uint64_t budget_us) const;
     std::optional<ShardReply> read(const request::Request& request, bool is_check,
-                                   const std::atomic<bool>* cancelled = nullptr) const;
+                                   const std::atomic<bool>* cancelled = nullptr,
+                                   uint64_t budget_us = 0) const;
     // While this is set, the replica answers no reads and makes no copies (Replica::distrust()).
     void set_shunned(bool is_shunned) const;
     // Returns whether this data has ever been shunned, also in an earlier process.
@@ -106,7 +109,7 @@ class ShardData {
     // Returns the failures of background tasks since the last call.
     uint64_t take_background_failures() const;
     // Returns whether the last read was short.
-    bool reads_quickly() const { return read_us_ < 1000; }
+    bool reads_quickly(uint64_t us_max = 1000) const { return read_us_ < us_max; }
     // Returns the last entry that reads can see, or nothing if the database is closed.
     std::optional<uint64_t> visible_index() const;
     base::Result<std::shared_ptr<const KeptCommit>> keep_commit() const;

@@ -5,7 +5,6 @@
 #include "core/base/nomem.h"
 #include "core/base/random.h"
 #include "core/base/system/machine.h"
-#include "net/cluster/host/shard_codec.h"
 #include "net/cluster/host/transfer.h"
 #include "net/transport/run_on.h"
 
@@ -42,27 +41,15 @@ uint32_t cores() {
     return base::system::usable_machine().cores;
 }
 
-// Entries are applied during the read, so the index is taken afterwards.
-Answered run_read(const ShardData& data, const Job& job, uint64_t format,
-                  const std::atomic<bool>& cancelled) {
-    if (cancelled) return {job.replica, job.call};
-    const Result<raft::Data> result = base::catch_nomem([&]() -> Result<raft::Data> {
-        if (job.request == nullptr) return std::make_shared<const std::string>();
-        return data.read(*job.request, &cancelled);
-    });
-    const std::optional<uint64_t> index = data.visible_index();
-    if (!index || cancelled) return {job.replica, job.call};
-    return {job.replica, job.call, result.ok() ? *result : encode_reply({result.status()}, format),
-            *index};
-}
-
 }  // namespace
 
 // Entries wait for the disk or for memory at times, so they get more threads than there are cores.
-Shards::Shards(const Options& options, link::Network& network, std::function<void(Event)> report)
+Shards::Shards(const Options& options, link::Network& network, std::function<void(Event)> report,
+               std::function<void(std::vector<Answered>)> answer)
     : options_(options),
       network_(network),
       report_(std::move(report)),
+      answer_(std::move(answer)),
       applying_({"grape-apply", 4 * cores(), kJobsMax}),
       reading_({"grape-shard", 2 * cores(), kWaitingReadsMax}),
       fetching_({"grape-fetch", kFetchesMax, kJobsMax}),
@@ -339,7 +326,7 @@ void Shards::start(Job job, const Catalogue& catalogue) {
             return {};
         });
     } else if (job.kind == Job::Kind::read) {
-        start_read(lane, job);
+        start_read(lane, std::move(job));
     } else if (job.kind == Job::Kind::cancel) {
         const base::MutexLock lock(mutex_);
         if (const auto found = lane->reads.find(job.call); found != lane->reads.end())
@@ -347,24 +334,6 @@ void Shards::start(Job job, const Catalogue& catalogue) {
     } else {
         start_fetch(lane, job, catalogue);
     }
-}
-
-void Shards::start_read(const LanePointer& lane, const Job& job) {
-    const auto cancelled = std::make_shared<std::atomic<bool>>(false);
-    const auto end = [this, lane](Answered answered) {
-        {
-            const base::MutexLock lock(mutex_);
-            lane->reads.erase(answered.call);
-        }
-        report_(std::move(answered));
-    };
-    {
-        const base::MutexLock lock(mutex_);
-        lane->reads[job.call] = cancelled;
-    }
-    const Status runs = transport::run_on(
-        reading_, [=, this] { end(run_read(lane->data, job, format_, *cancelled)); });
-    if (!runs.ok()) end({job.replica, job.call});
 }
 
 void Shards::drop(ReplicaId replica) {

@@ -3,7 +3,7 @@
 // If an entry cannot be applied, only its replica waits and tries again. All replicas of the shard
 // usually fail in the same way, so stopping the node would stop the whole cluster.
 // Thread-safe, except that one thread calls open() and stop(), and one at a time calls start(),
-// follow_splits() and halves_of().
+// start_short_reads(), follow_splits() and halves_of().
 #pragma once
 
 #include <deque>
@@ -17,8 +17,10 @@ namespace grape::net::cluster::host {
 
 class Shards {
   public:
-    // `report` gets the events with which jobs end. Everything must outlive this object.
-    Shards(const Options& options, link::Network& network, std::function<void(Event)> report);
+    // `answer` gets the ends of most reads, and `report` all other events. Everything must outlive
+    // this object.
+    Shards(const Options& options, link::Network& network, std::function<void(Event)> report,
+           std::function<void(std::vector<Answered>)> answer);
 
     // Opens the replicas that have a log, fills in `stored.applied`, and deletes all other data.
     base::Status open(StoredNode& stored);
@@ -30,6 +32,8 @@ class Shards {
     // Must be called with each new catalogue, before the jobs that follow from it.
     void follow(std::shared_ptr<const Catalogue> catalogue, NodeId self);
     void start(Job job, const Catalogue& catalogue);
+    // Must be called after the jobs of a step: short reads wait for this.
+    void start_short_reads();
     // Begins, repeats and ends the copies for splits. Must be called regularly.
     void follow_splits(const View& view);
     Halved halves_of(ReplicaKey parent) const;
@@ -100,6 +104,11 @@ class Shards {
         std::map<CallId, std::shared_ptr<std::atomic<bool>>> reads;  // true: it is cancelled
     };
     using LanePointer = std::shared_ptr<Lane>;
+    struct Read {
+        LanePointer lane;
+        Job job;
+        std::shared_ptr<std::atomic<bool>> cancelled;
+    };
     // The heir and the child of a replica.
     struct Split {
         ReplicaId parent = 0;
@@ -113,7 +122,6 @@ class Shards {
     LanePointer find_lane(ReplicaId replica) const;
     Surroundings surroundings_of(ReplicaId replica) GRAPE_REQUIRES(mutex_);
     void fit_memory(ReplicaId replica);
-    void start_read(const LanePointer& lane, const Job& job);
     void enqueue(const LanePointer& lane, std::function<base::Status()> work);
     void run_next(const LanePointer& lane);
     void schedule(const LanePointer& lane) GRAPE_REQUIRES(mutex_);
@@ -121,6 +129,11 @@ class Shards {
     base::Status apply_again(Lane& lane, const Job& job, std::vector<raft::Data>& results);
     void pause(Lane& lane, ReplicaId replica, const base::Status& failure, uint64_t pause_ms);
     base::Path attempts_path(ReplicaId replica) const;
+    // shard_reads.cc
+    void start_read(const LanePointer& lane, Job job);
+    void submit_reads(const std::vector<Read>& reads);
+    void run_reads(const std::vector<Read>& reads);
+    Answered end_read(const Read& read, raft::Data result);
     // shard_copies.cc
     void fork(ReplicaId parent, GroupId child);
     // Returns false if this node has no copy for the group.
@@ -144,6 +157,7 @@ class Shards {
     const Options& options_;
     link::Network& network_;
     const std::function<void(Event)> report_;
+    const std::function<void(std::vector<Answered>)> answer_;
     MemoryShares memory_{options_.memory_bytes_max};
     std::atomic<bool> is_stopping_ = false;
     std::atomic<uint64_t> scratches_ = 0, fetch_mark_ = 0, format_ = 0;
@@ -155,6 +169,7 @@ class Shards {
     std::map<GroupId, std::pair<base::Path, uint64_t>> forks_ GRAPE_GUARDED_BY(mutex_);
     uint64_t paced_until_us_ GRAPE_GUARDED_BY(mutex_) = 0;
     std::map<GroupId, Split> splits_;  // by parent
+    std::vector<Read> short_reads_;
     base::ThreadPool applying_, reading_, fetching_, halving_;
 };
 
