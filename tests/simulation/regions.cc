@@ -184,8 +184,8 @@ Status Regions::Steps::upsert(const repair::Targets& targets, uint64_t value) {
     }
     Status done = write(PointCommand::Kind::put, parts_of(targets, value));
     if (done.ok()) {
-        done = repair::delete_old_copies(
-            *this, {name, catalogue->collections.at(name).repairs, std::move(noted), targets});
+        done = repair::delete_old_copies(*this,
+                                         {name, std::move(noted), targets, world().chance(300)});
     }
     if (!done.ok()) own_tasks().fail(ticket, ids);
     return done;

@@ -264,13 +264,12 @@ Status RegionWriter::write(const request::UpsertPoints& upsert) {
 }
 
 Status RegionWriter::send_upsert(Targets targets, bool has_condition) {
-    const uint64_t repairs = shards_->collection().repairs;
     GRAPE_TRY(send_parts(*shards_, parts_for(targets), sum_));
     if (targets.empty()) return {};
     shards_->context().idempotency_key.clear();  // the next steps are safe to repeat
     const Status cleaned = repair::delete_old_copies(
-        *this, {shards_->listed_name(), repairs, std::move(found_), std::move(targets),
-                has_condition, shards_->context().is_repeated});
+        *this, {shards_->listed_name(), std::move(found_), std::move(targets), has_condition,
+                shards_->context().is_repeated});
     if (cleaned.ok()) return {};
     return Status::make_unknown_outcome("the points were written, but their old copies in other ",
                                         "shards may stay instead; repeat the write (",

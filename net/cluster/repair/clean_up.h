@@ -1,7 +1,7 @@
 // Ends the tasks of the catalogue (see Task in catalogue.h) that no request uses any more. Each
 // node does this for its own, and the leader of the catalogue for those of silent nodes. That
 // deletes what a restore has staged, and leaves one copy of each point that an upsert has moved
-// halfway. The functions wait. One thread of a node calls them at a time.
+// halfway. Thread-safe: the functions wait, and keep their state in the arguments.
 #pragma once
 
 #include "net/cluster/commands.h"

@@ -70,39 +70,36 @@ void Rounds::note(const Located& found) {
 Status Rounds::keep_own_copies(const Located& found) {
     Targets kept, lost;
     for (const auto& [id, region] : own_) {
-        const auto is_kept = [this, wanted = region](const auto& each) {
-            return (each.first != wanted) == upsert_.yields;
-        };
-        if (found.at(id).contains(region)) {
-            kept[id] = std::ranges::find_if(found.at(id), is_kept)->first;
-        } else {
-            lost[id] = region;
+        (found.at(id).contains(region) ? kept : lost)[id] = region;
+        for (const auto& [other, version] : found.at(id)) {
+            if (upsert_.has_condition && other != region && !old_[id].contains(other))
+                kept[id] = other;
         }
     }
-    if (!lost.empty() && !upsert_.yields) {
+    if (upsert_.has_condition && (!lost.empty() || (upsert_.is_repeated && !kept.empty())))
+        return Status::make_busy("a write with a condition has met an older copy");
+    if (!lost.empty()) {
         GRAPE_TRY(steps_.write_again(lost));
         GRAPE_TRY(erase_others(found, lost));
     }
-    if (upsert_.yields)
-        std::erase_if(own_, [&](const auto& each) { return lost.contains(each.first); });
     const Status touched = kept.empty() ? Status() : steps_.touch(kept);
     if (!touched.ok()) return touched.code() == base::Code::not_found ? Status() : touched;
     return erase_others(found, kept);
 }
 
-// An upsert that cannot write again must know that no janitor has undone it.
+// Either a later write has moved the point, or a janitor has undone the first attempt.
 Status Rounds::check_no_repair() {
     GRAPE_ASSIGN(const auto now, steps_.latest_catalogue());
     const Collection* collection = now->find_collection(upsert_.collection);
     const auto is_repair = [this](const auto& each) {
         return each.second.is_abandoned && each.second.collection == upsert_.collection;
     };
-    const uint64_t before = upsert_.is_repeated ? 0 : upsert_.repairs;
-    if ((collection == nullptr || collection->repairs == before) &&
+    if ((collection == nullptr || collection->repairs == 0) &&
         std::ranges::none_of(now->tasks, is_repair))
         return {};
-    return Status::make_busy("a failed upsert was cleaned up meanwhile",
-                             upsert_.is_repeated ? "; use a new idempotency key" : "");
+    return Status::make_busy(
+        "the first write with this idempotency key was undone or overwritten; ",
+        "read the points before you use another key");
 }
 
 Status Rounds::leave_one_copy() {
@@ -115,7 +112,7 @@ Status Rounds::leave_one_copy() {
         note(found);
         GRAPE_TRY(keep_own_copies(found));
     }
-    return is_elsewhere_ && (upsert_.yields || upsert_.is_repeated) ? check_no_repair() : Status();
+    return is_elsewhere_ && upsert_.is_repeated ? check_no_repair() : Status();
 }
 
 }  // namespace

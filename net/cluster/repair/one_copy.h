@@ -47,11 +47,10 @@ class RegionSteps {
 // An upsert that has written its points.
 struct Upsert {
     std::string collection;
-    uint64_t repairs = 0;  // of the collection, from before the write
-    Located noted;         // before the write
+    Located noted;  // before the write
     Targets written;
-    // The write may have been skipped because of a condition, so another copy has priority.
-    bool yields = false;
+    // The write may have been skipped, so a concurrent one has priority. It cannot be made again.
+    bool has_condition = false;
     bool is_repeated = false;  // it has written nothing, so another copy may be the only one
 };
 
