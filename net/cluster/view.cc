@@ -141,7 +141,11 @@ Replicas View::successors(GroupId group) const {
                report_of(group, each)->is_faulty || report_of(group, each)->applied == 0 ||
                report_from(node_of(each)).is_avoided();
     };
-    Replicas out = std::ranges::all_of(shard.wanted, cannot_lead) ? shard.settled : shard.wanted;
+    // Only a wanted leader can end the move.
+    const ReplicaReport* own = report_of(group, replica_on(shard.wanted, self));
+    const bool should_stay = own != nullptr && own->applied != 0 && !report_from(self).is_stopping;
+    const bool has_wanted = should_stay || !std::ranges::all_of(shard.wanted, cannot_lead);
+    Replicas out = has_wanted ? shard.wanted : shard.settled;
     std::erase_if(out, cannot_lead);
     return out;
 }

@@ -37,11 +37,13 @@ void Half::add_first_texts(const Operation& operation,
     if constexpr (requires { operation.points; }) {
         std::set<std::string_view> names;
         for (const request::PointInput& point : operation.points) {
-            const auto is_first_text = [&names](const request::NamedVector& each) {
-                return engine::snapshot::model_of(each.data) && names.insert(each.name).second;
-            };
-            if (std::ranges::count_if(point.vectors, is_first_text) != 0 && !contains(point.id))
-                out.push_back({point.id, point.vectors, ""});
+            std::vector<request::NamedVector> texts;
+            for (const request::NamedVector& each : point.vectors) {
+                if (engine::snapshot::model_of(each.data) && names.insert(each.name).second)
+                    texts.push_back(each);
+            }
+            if (!texts.empty() && !contains(point.id))
+                out.push_back({point.id, std::move(texts), ""});
         }
     }
 }
