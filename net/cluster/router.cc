@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "net/cluster/commands.h"
+
 namespace grape::net::cluster {
 
 using base::Status;
