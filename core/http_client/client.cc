@@ -52,11 +52,15 @@ struct Transfer {
     }
 
     Status take_header(std::string_view line) {
-        constexpr std::string_view kName = "etag:";
-        const auto is_same = [](char given, char wanted) { return (given | 0x20) == wanted; };
-        if (!std::ranges::equal(line.substr(0, kName.size()), kName, is_same)) return {};
-        line.remove_prefix(std::min(line.find_first_not_of(" \t", kName.size()), line.size()));
-        response.etag = line.substr(0, line.find_last_not_of(" \t\r\n") + 1);
+        const size_t colon = line.find(':');
+        if (colon == line.npos) return {};
+        std::string name(line.substr(0, colon));
+        for (char& each : name)
+            each = each >= 'A' && each <= 'Z' ? static_cast<char>(each | 0x20) : each;
+        line.remove_prefix(std::min(line.find_first_not_of(" \t", colon + 1), line.size()));
+        const std::string_view value = line.substr(0, line.find_last_not_of(" \t\r\n") + 1);
+        if (name == "etag") response.etag = value;
+        if (request.header_sink) request.header_sink(name, value);
         return {};
     }
 

@@ -31,6 +31,8 @@ struct Request {
     std::string_view body = {};             // of POST and PUT
     // Gets the parts of a body with the status 200. Other bodies are in the response.
     std::function<base::Status(std::string_view part)> sink = nullptr;
+    // Gets each header of the response, with its name in lower case.
+    std::function<void(std::string_view name, std::string_view value)> header_sink = nullptr;
     uint64_t body_bytes_max = 16u << 20;  // for a body in the response
     // Is called at least every 50 ms, with Response::was_sent so far. An error ends the request.
     std::function<base::Status(bool was_sent)> waiting = nullptr;
