@@ -283,6 +283,11 @@ void describe_layout(const Sharded& shards, JsonValue& settings) {
 }  // namespace
 
 void add_models(request::CollectionConfig& config, const request::CollectionConfig& from) {
+    for (request::VectorParams& vector : config.vectors) {
+        for (const request::VectorParams& other : from.vectors) {
+            if (other.name == vector.name && vector.model.empty()) vector.model = other.model;
+        }
+    }
     for (request::SparseVectorParams& vector : config.sparse_vectors) {
         for (const request::SparseVectorParams& other : from.sparse_vectors) {
             if (other.name != vector.name) continue;

@@ -37,7 +37,7 @@ Body run(const Context& context, const request::UpdateAliases& request);
 Body run(const Context& context, const request::GetAliases& request);
 Body run(const Context& context, const request::DatabaseInfo& request);
 
-// Adds the models of sparse vectors and their options. Only a shard that has had a text knows them.
+// Adds the models of vectors and their options. Only a shard that has had a text knows them.
 void add_models(request::CollectionConfig& config, const request::CollectionConfig& from);
 
 }  // namespace grape::net::cluster::gateway
