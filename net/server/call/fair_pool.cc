@@ -20,7 +20,8 @@ uint32_t with_reserve(bool has_reserve, uint32_t max) {
 
 FairPool::FairPool(Options options)
     : options_(std::move(options)),
-      threads_(
+      threads_({options_.name, with_reserve(options_.has_reserve, options_.running_max), SIZE_MAX}),
+      spare_threads_(
           {options_.name, with_reserve(options_.has_reserve, options_.started_max), SIZE_MAX}) {}
 
 base::Status FairPool::submit(const void* client, const std::function<void()>& work,
@@ -63,6 +64,7 @@ void FairPool::close() {
         resumed_.notify_all();
     }
     threads_.close();
+    spare_threads_.close();
 }
 
 bool FairPool::has_room(const Client& own, uint32_t Counts::*count, uint32_t max) const {
@@ -106,13 +108,17 @@ base::Status FairPool::advance() {
             ++own.resumed;
             resumed_.notify_all();
         } else {
+            const bool is_spare =
+                on_threads_ == with_reserve(options_.has_reserve, options_.running_max);
             GRAPE_TRY(base::catch_nomem([&] {
-                return transport::run_on(threads_,
-                                         [this, client = next->first, work = own.queue.front()] {
-                                             work();
-                                             end(client);
-                                         });
+                return transport::run_on(
+                    is_spare ? spare_threads_ : threads_,
+                    [this, is_spare, client = next->first, work = own.queue.front()] {
+                        work();
+                        end(client, is_spare);
+                    });
             }));
+            if (!is_spare) ++on_threads_;
             own.queue.pop_front();  // the thread keeps its copy until end() has had the lock
             add(own, &Counts::waiting, -1);
             add(own, &Counts::started, 1);
@@ -123,9 +129,11 @@ base::Status FairPool::advance() {
     return {};
 }
 
-void FairPool::end(const void* client) {
+void FairPool::end(const void* client, bool is_spare) {
     const base::MutexLock lock(mutex_);
     if (is_closed_) return;
+    GRAPE_DCHECK(is_spare || on_threads_ != 0);
+    if (!is_spare) --on_threads_;
     Client& own = clients_.at(client);
     add(own, &Counts::running, -1);
     add(own, &Counts::started, -1);

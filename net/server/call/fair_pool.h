@@ -75,7 +75,7 @@ class FairPool {
     Clients::iterator choose() GRAPE_REQUIRES(mutex_);
     // Runs all work for which there is room. After an error, the work stays in its queue.
     base::Status advance() GRAPE_REQUIRES(mutex_);
-    void end(const void* client) GRAPE_EXCLUDES(mutex_);
+    void end(const void* client, bool is_spare) GRAPE_EXCLUDES(mutex_);
     void pause(const void* client) GRAPE_EXCLUDES(mutex_);
     void resume(const void* client) GRAPE_EXCLUDES(mutex_);
 
@@ -86,7 +86,10 @@ class FairPool {
     Counts all_ GRAPE_GUARDED_BY(mutex_);
     uint64_t turns_ GRAPE_GUARDED_BY(mutex_) = 0;
     bool is_closed_ GRAPE_GUARDED_BY(mutex_) = false;
-    base::ThreadPool threads_;
+    uint32_t on_threads_ GRAPE_GUARDED_BY(mutex_) = 0;  // started work that is not on a spare one
+    // The spare threads get work only while paused work occupies some of the others. So in a busy
+    // pool without pauses, the thread that ends a work runs the next one, and wakes no other.
+    base::ThreadPool threads_, spare_threads_;
 };
 
 }  // namespace grape::net::server::call
