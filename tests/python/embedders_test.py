@@ -5,6 +5,8 @@ import contextlib
 import http.server
 import json
 import os
+import pathlib
+import shutil
 import sys
 import threading
 from unittest import mock
@@ -241,3 +243,30 @@ def test_model_of_a_new_collection():
         fails(grapedb.InvalidError, lambda: other.upsert([1], [text("a")]), "large")
         fails(grapedb.InvalidError,
               lambda: db.create_collection("named", vectors={"a": {"dim": 3}}, model="large"), "needs dim")
+
+
+def test_models_are_cached_where_they_last(folder, monkeypatch):
+    monkeypatch.syspath_prepend(os.path.join(os.path.dirname(os.path.abspath(__file__)), "models"))
+    monkeypatch.setattr("tempfile.tempdir", folder)
+    os.environ.pop("FASTEMBED_CACHE_PATH", None)
+    os.environ.update(HOME=folder, XDG_CACHE_HOME="")
+    assert embedders.local_model("any/small").cache_dir == f"{folder}/.cache/grapedb/models"
+    assert embedders.local_model("any/small", cache_dir="mine").cache_dir == "mine"
+    with mock.patch.dict(os.environ, FASTEMBED_CACHE_PATH="mine"):
+        assert embedders.local_model("any/small").cache_dir is None
+
+    temporary = pathlib.Path(folder, "fastembed_cache")
+    for name in ("models--other--small-onnx", "models--other--large"):
+        (temporary / name).mkdir(parents=True)
+        (temporary / name / "blob").write_text("inside")
+        (temporary / name / "model.onnx").symlink_to("blob")
+        (temporary / name / "config.json").symlink_to("../shared")
+    (temporary / "shared").write_text("outside")
+    os.environ["XDG_CACHE_HOME"] = f"{folder}/fastembed_cache/shared"  # a file
+    assert embedders.local_model("any/small").cache_dir is None
+    os.environ["XDG_CACHE_HOME"] = f"{folder}/own"
+    (copy,) = pathlib.Path(embedders.local_model("any/small").cache_dir).iterdir()
+    assert (temporary / copy.name / "model.onnx").exists()
+    shutil.rmtree(temporary)
+    assert copy == pathlib.Path(folder, "own/grapedb/models/models--other--small-onnx")
+    assert [(copy / each).read_text() for each in ("model.onnx", "config.json")] == ["inside", "outside"]

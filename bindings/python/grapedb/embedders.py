@@ -9,10 +9,15 @@ Any other function that takes a list of strings and returns their vectors will d
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import importlib
 import os
+import shutil
+import sys
+import tempfile
 from collections.abc import Callable, Iterable
+from pathlib import Path
 from typing import Any, Literal, Protocol, TypeAlias, runtime_checkable
 
 import numpy as np
@@ -67,7 +72,8 @@ def local_model(name: str, path: str | os.PathLike[str] | None = None, *,
     Args:
         name: One of `fastembed.TextEmbedding.list_supported_models()`. With `pooling`, a repository on
             Hugging Face that has the file onnx/model.onnx.
-        path: A folder with the files of the model. Default: they are downloaded at the first use.
+        path: A folder with the files of the model. Default: they are downloaded at the first use, to the user's
+            cache folder, or to FASTEMBED_CACHE_PATH or `cache_dir` if one of these is set.
         pooling: Whether the vector of a text is the mean of its tokens or the first token, as the description
             of the model says. The vectors are normalised.
         options: Other arguments of fastembed's TextEmbedding, such as `threads`.
@@ -77,7 +83,7 @@ def local_model(name: str, path: str | os.PathLike[str] | None = None, *,
         name = _add_model(fastembed.TextEmbedding, name, pooling)
     if path is not None:
         options["specific_model_path"] = os.fspath(path)
-    model: TextModel = fastembed.TextEmbedding(name, **options)
+    model: TextModel = fastembed.TextEmbedding(name, **_with_cache(fastembed.TextEmbedding, name, options))
     return model
 
 
@@ -106,8 +112,57 @@ def built_in(model: str) -> TextModel:
 
 def local_reranker(name: str = "Xenova/ms-marco-MiniLM-L-6-v2", **options: Any) -> Reranker:
     """Loads one of the models of fastembed's TextCrossEncoder, for `Collection.ask()`."""
-    rerank: Reranker = need("fastembed.rerank.cross_encoder", "texts").TextCrossEncoder(name, **options).rerank
+    models = need("fastembed.rerank.cross_encoder", "texts").TextCrossEncoder
+    rerank: Reranker = models(name, **_with_cache(models, name, options)).rerank
     return rerank
+
+
+def _with_cache(models: Any, name: str, options: dict[str, Any]) -> dict[str, Any]:
+    """Adds a lasting `cache_dir`, unless the user has chosen a folder. The default of fastembed is a temporary one,
+    which remains for systems without a home that can be written."""
+    if (options.get("cache_dir") is not None or options.get("specific_model_path")
+            or os.environ.get("FASTEMBED_CACHE_PATH")):
+        return options
+    with contextlib.suppress(OSError, RuntimeError):  # RuntimeError: there is no home
+        cache, temporary = _cache_folder(), Path(tempfile.gettempdir(), "fastembed_cache")
+        if not _folders_of(models, name, cache):
+            if not os.access(next(each for each in (cache, *cache.parents) if each.exists()), os.W_OK):
+                return options
+            for each in _folders_of(models, name, temporary):
+                _copy_model(each, cache)
+        return {**options, "cache_dir": str(cache)}
+    return options
+
+
+def _cache_folder() -> Path:
+    given = os.environ.get("LOCALAPPDATA" if sys.platform == "win32" else "XDG_CACHE_HOME", "")
+    usual = {"win32": "AppData/Local", "darwin": "Library/Caches"}.get(sys.platform, ".cache")
+    return (Path(given) if os.path.isabs(given) else Path.home() / usual) / "grapedb" / "models"
+
+
+def _folders_of(models: Any, name: str, cache: Path) -> list[Path]:
+    """Returns the folders in which fastembed has downloaded a model, from Hugging Face or as an archive."""
+    if not cache.is_dir():
+        return []
+    last = name.rpartition("/")[2].lower()
+    sources = [each["sources"].get("hf") or "" for each in models.list_supported_models()
+               if each["model"].lower() == name.lower()]
+    names = {last, f"fast-{last}", *("models--" + each.lower().replace("/", "--") for each in sources)}
+    return [each for each in cache.iterdir() if each.name.lower() in names]
+
+
+def _copy_model(folder: Path, cache: Path) -> None:
+    """Other processes see all of the copy or nothing. Other programs may still use the original."""
+    cache.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=cache) as scratch:
+        copy = Path(shutil.copytree(folder, Path(scratch, folder.name), symlinks=True))
+        # Links within the model stay. Those that lead out of it would break with the temporary folder.
+        for link in [each for each in copy.rglob("*") if each.is_symlink()]:
+            original = folder / link.relative_to(copy)
+            if original.exists() and not link.resolve().is_relative_to(copy.resolve()):
+                link.unlink()
+                shutil.copy(original, link)
+        copy.rename(cache / folder.name)
 
 
 @functools.cache

@@ -11,8 +11,12 @@ sys.modules["fastembed.common.model_description"] = types.SimpleNamespace(Poolin
 
 
 class TextEmbedding:
-    def __init__(self, model_name, specific_model_path=None):
-        pass
+    def __init__(self, model_name, specific_model_path=None, cache_dir=None):
+        self.cache_dir = cache_dir
+
+    @classmethod
+    def list_supported_models(cls):
+        return [{"model": "any/Small", "sources": {"hf": "other/small-onnx"}}]
 
     @classmethod
     def add_custom_model(cls, model, pooling, normalization, sources, dim):
