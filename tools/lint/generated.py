@@ -9,7 +9,8 @@ import formatting
 from linters import NotInstalledError
 from tree import Problem
 
-GENERATORS = ("tools/generate/messages.py", "tools/generate/models.py", "tools/generate/flat_tables.py")
+GENERATORS = ("tools/generate/messages.py", "tools/generate/models.py", "tools/generate/flat_tables.py",
+              "tools/generate/providers.py")
 
 
 def check(tree):

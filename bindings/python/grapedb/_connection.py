@@ -15,6 +15,7 @@ from typing import Any, Generic, ParamSpec, Self, TypeVar, cast
 
 from . import _native
 from ._replies import points
+from ._providers import by_name
 from ._requests import encode
 from ._threads import in_thread
 from ._types import Durability
@@ -160,9 +161,10 @@ class _Connection:
         return type(self), (self._again,)
 
     def register(self, model: str, embedder: Embedder) -> None:
-        function = as_function(embedder)
-        self.native.register_embedder(model, function)
-        self.embedders[model] = function
+        for name, each in by_name(model, embedder).items():
+            function = as_function(each)
+            self.native.register_embedder(name, function)
+            self.embedders[name] = function
 
     def need_model(self, model: str) -> None:
         if model not in self.embedders:
