@@ -6,8 +6,8 @@
 
 #include "core/base/limits.h"
 #include "core/embed/bm25_embedder.h"
+#include "core/embed/for_each_text.h"
 #include "core/request/bm25_options.h"
-#include "core/request/for_each_example.h"
 #include "core/request/validate.h"
 
 namespace grape::embed {
@@ -17,39 +17,6 @@ using base::Status;
 using request::Document;
 
 namespace {
-
-// Calls `visit(place, role, collection, vector)` for each place of a request that can contain a
-// text.
-template <typename Visit>
-struct PlaceVisitor {
-    const Visit& visit;
-
-    template <typename Body>
-    void operator()(Body& body) const {
-        if constexpr (requires { body.points.front().vectors; }) {
-            for (auto& point : body.points) {
-                for (auto& vector : point.vectors)
-                    visit(vector.data, Role::document, body.collection, vector.name);
-            }
-        } else if constexpr (requires { body.operations; }) {
-            for (auto& operation : body.operations) std::visit(*this, operation);
-        } else if constexpr (requires { body.searches; }) {
-            for (auto& search : body.searches) (*this)(search);
-        } else if constexpr (requires { body.search; }) {
-            (*this)(body.search);
-        } else if constexpr (requires { body.prefetch; }) {
-            in_search(body, body.collection);
-        }
-    }
-
-    void in_search(auto& search, const std::string& collection) const {
-        const auto each = [&](auto& place) {
-            visit(place, Role::query, collection, search.using_vector);
-        };
-        std::visit(request::ExampleVisitor<decltype(each)>{each}, search.query);
-        for (request::Prefetch& prefetch : search.prefetch) in_search(prefetch, collection);
-    }
-};
 
 std::string batch_key(const Document& document, Role role) {
     std::string key = role == Role::query ? "q" : "d";

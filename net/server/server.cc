@@ -58,6 +58,7 @@ Status open_services(call::Services& services) {
 }  // namespace
 
 Server::~Server() {
+    services_.is_stopping = true;
     services_.feeds.close();
     if (loop_ != nullptr) loop_->shut_down(0);
     if (loop_ != nullptr) loop_->join();
@@ -68,7 +69,7 @@ Server::~Server() {
 
 Status Server::start() {
     const settings::Settings& settings = services_.settings;
-    GRAPE_TRY(call::add_provider(settings, services_.models));
+    GRAPE_ASSIGN(services_.provider, call::Provider::make(settings));
     if (services_.program.owns_process) raise_limit_of_files();
     services_.limits.connections_max = std::min(settings.connections_max, possible_connections());
     // Without keys, there is only one client, so a new connection cannot have a better claim.

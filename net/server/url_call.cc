@@ -128,7 +128,7 @@ class UrlCall::Runner final : public capi::shared::Runner {
 
     base::MemoryHold hold_memory() const override { return services_.database->hold_memory(); }
     bool computes(const embed::Documents& documents) const override {
-        return documents.has_only_models_of(services_.models);
+        return call_.has_models_for(documents);
     }
     Result<request::Bm25Texts> bm25_texts(const std::string& collection,
                                           const std::string& vector) override {

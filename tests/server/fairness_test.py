@@ -1,7 +1,6 @@
 """Tests that clients share connections and threads, and that a revoked token keeps none of them."""
 
 import contextlib
-import json
 import os
 import select
 import socket
@@ -108,15 +107,17 @@ def pings_do_not_keep_a_connection_for_its_former_client(folder):
 
 
 def one_client_leaves_threads_for_the_writes_of_others(folder):
-    text = json.dumps({"points": [{"id": 1, "vector": {"text": "a", "model": "m"}}]}).encode()
+    """A deletion of a snapshot keeps its thread while it waits for the bucket."""
     with socket.create_server(("127.0.0.1", 0)) as silent:
-        embedder = {"embedder__provider": "openai", "embedder__model": "m", "embedder__api_key": "k",
-                    "embedder__url": f"http://127.0.0.1:{silent.getsockname()[1]}/v1", "embedder__timeout_sec": 600}
+        bucket = {"snapshots_storage": "s3", "s3_config__bucket": "b", "s3_config__access_key": "a",
+                  "s3_config__secret_key": "s",
+                  "s3_config__endpoint_url": f"http://127.0.0.1:{silent.getsockname()[1]}"}
+        settings = {f"storage__snapshots_config__{name}": value for name, value in bucket.items()}
         silent.settimeout(60)
-        with Server(folder, **KEYS, **embedder) as server, contextlib.ExitStack() as stack:
+        with Server(folder, **KEYS, **settings) as server, contextlib.ExitStack() as stack:
             server.fill()
             for _ in range(60):
-                stack.enter_context(begin(server, "PUT /collections/c/points", FULL, text)).sendall(b" ")
+                stack.enter_context(begin(server, "DELETE /snapshots/a.snapshot", FULL)).sendall(b" ")
             for _ in range(32):  # a single client gets all threads
                 stack.enter_context(silent.accept()[0])
             other = stack.enter_context(

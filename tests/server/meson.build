@@ -25,7 +25,7 @@ server_tests = {
   'url_rights': files('url_rights_test.py'),
 }
 if libraft.found()
-  server_tests += {'conditions': files('conditions_test.py')}
+  server_tests += {'conditions': files('conditions_test.py'), 'node_provider': files('node_provider_test.py')}
 endif
 through_url = files('../conformance/through_url.py')
 with_server = {
@@ -34,7 +34,7 @@ with_server = {
 }
 # These need much time, a browser, or more packages than tests/requirements.txt has.
 extra_names = ['accepted', 'client', 'dashboard', 'openapi', 'queries', 'reads', 'shard_keys', 'strict',
-  'traces', 'transfer']
+  'traces', 'transfer', 'node_provider']
 foreach name, script : server_tests
   suites = ['server'] + {'dashboard': ['slow', 'browser'], 'transfer': ['slow']}.get(name, [])
   test('server_' + name, from_path, args: ['pytest', script], kwargs: with_server,

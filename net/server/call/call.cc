@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "core/base/system/machine.h"
-#include "core/embed/documents.h"
+#include "core/embed/for_each_text.h"
 #include "core/rest/errors.h"
 #include "net/server/http/compression.h"
 #include "net/transport/loop.h"
@@ -350,6 +350,7 @@ std::optional<std::string> Call::compress(std::string_view body) {
 
 bool Call::reserve(uint64_t bytes) {
     is_large_ = bytes > kLargeRequestBytes;
+    reserved_bytes_ = bytes;
     memory_ = services_.database->hold_memory();
     const Status status = memory_.grow(bytes, "request");
     if (!status.ok()) fail(rest::operation_error(status));
@@ -399,23 +400,10 @@ rest::Execute Call::executor() {
             services_.cluster.get()};
 }
 
-// Keeps a request that strict mode will refuse from using a model.
-Status Call::check_strict_mode(const request::Request& request) {
-    if (request.is_internal) return {};
-    cluster_headers_.cancelled = &exchange_->cancelled();
-    Status status = services_.cluster != nullptr
-                        ? services_.cluster->check_with_texts(request, cluster_headers_)
-                        : services_.database->check_allowed(request);
-    const bool is_strict =
-        status.code() == Code::limit || status.reason() == base::Reason::rate_limit;
-    // Otherwise, the request would wait for an unavailable shard a second time.
-    const bool is_unavailable = services_.cluster != nullptr && status.code() == Code::busy;
-    return is_strict || is_unavailable ? status : Status();
-}
-
-Status Call::limit_time(request::Request& request) const {
+Status Call::limit_time(request::Request& request, uint64_t spent_us) const {
     uint64_t& timeout_s = request.server_timeout_s;
     timeout_s = request.timeout_s != 0 ? request.timeout_s : services_.settings.search_timeout_s;
+    if (timeout_s != 0) timeout_s -= std::min(spent_us / 1'000'000, timeout_s - 1);
     if (outlives_client(request)) {
         if (services_.is_stopping && request::kind_of(request.body) == request::Kind::points)
             return Status::make_busy("the server is stopping");
@@ -428,35 +416,22 @@ Status Call::limit_time(request::Request& request) const {
     return {};
 }
 
-// As without texts, a write continues after its client has left.
-Status Call::check_embedding(const request::Request& request) const {
-    if (outlives_client(request)) return {};
-    if (deadline_us_ && base::Clock::system().monotonic_us() >= *deadline_us_)
-        return Status::make_cancelled("the deadline has passed");
-    const bool is_left = engine::is_read(request) && exchange_->cancelled();
-    return is_left ? Status::make_cancelled("the request was cancelled") : Status();
-}
-
 Result<reply::Reply> Call::execute(request::Request&& request) {
     GRAPE_TRY(access::check_request(rights_, permission_, request.body));
     GRAPE_TRY(services_.quotas.admit(request.body));
-    if (embed::Documents documents(request.body); !documents.empty()) {
-        if (place_ != Place::worker) return defer();  // a model has no deadline
+    uint64_t spent_us = 0;
+    if (embed::has_texts(request.body)) {
+        if (place_ != Place::worker) return defer();
+        const uint64_t began_us = base::Clock::system().monotonic_us();
         GRAPE_TRY(limit_time(request));
         if (const Status allowed = check_strict_mode(request); !allowed.ok()) {
             if (services_.cluster != nullptr) return allowed;
             return services_.database->repeat_or_refuse(allowed, request.write);
         }
-        const embed::CheckStop check_stop = [&] { return check_embedding(request); };
-        GRAPE_ASSIGN(const std::vector<embed::Vector> vectors,
-                     documents.embed(services_.models, check_stop));
-        const auto texts = [this](const std::string& name, const std::string& vector) {
-            return bm25_texts(name, vector);
-        };
-        const auto warn = [this](const std::string& text) { services_.database->warn_once(text); };
-        GRAPE_TRY(documents.replace(vectors, {texts, warn}, check_stop));
+        GRAPE_TRY(replace_texts(request, began_us));
+        if (engine::is_read(request)) spent_us = base::Clock::system().monotonic_us() - began_us;
     }
-    GRAPE_TRY(limit_time(request));
+    GRAPE_TRY(limit_time(request, spent_us));
     const uint64_t cpu_us = report::thread_cpu_us();
     Result<reply::Reply> reply = execute_as_is(request, cluster_headers_);
     if (!reply.ok()) return reply;
@@ -501,6 +476,8 @@ void Call::finish(int status, http::Response response) {
     if (is_large_) base::system::release_free_memory();
     record(status);
     response.headers.emplace_back("x-request-id", request_id_);
+    if (retry_after_s_ != 0 && error_status_ == 503)
+        response.headers.emplace_back("retry-after", base::cat(retry_after_s_));
     // The value may be the client's own, of any size, and unsent headers count against no budget.
     if (share_ != nullptr && cluster_headers_.consistency == "session" &&
         is_printable(cluster_headers_.session))

@@ -12,6 +12,7 @@
 #include <optional>
 #include <string>
 
+#include "core/embed/documents.h"
 #include "core/rest/operation.h"
 #include "net/server/call/services.h"
 #include "net/server/report/request_span.h"
@@ -98,6 +99,7 @@ class Call : public std::enable_shared_from_this<Call> {
     base::Result<reply::Reply> execute(request::Request&& request);
     base::Result<request::Bm25Texts> bm25_texts(const std::string& collection,
                                                 const std::string& vector);
+    bool has_models_for(const embed::Documents& documents);
     // For run(). Responds with a stream of changes that continues after run(), or calls fail().
     // Defined in change_stream.cc.
     void stream_changes(request::GetChanges request, ChangeFormat format);
@@ -120,6 +122,7 @@ class Call : public std::enable_shared_from_this<Call> {
 
   private:
     class ChangeStream;
+    class ProviderModel;
 
     // Takes one of the `slots` of the client, until `slot` is released.
     static base::Status take_slot(base::MemoryBudget& slots, std::string_view what,
@@ -129,9 +132,14 @@ class Call : public std::enable_shared_from_this<Call> {
     bool outlives_client(const request::Request& request) const {
         return request.is_internal && permission_.level == access::Level::manage;
     }
+    // A read has already used `spent_us` of its timeout.
+    base::Status limit_time(request::Request& request, uint64_t spent_us = 0) const;
+    // These five are defined in call_texts.cc, like has_models_for().
+    base::Status replace_texts(request::Request& request, uint64_t began_us);
     base::Status check_strict_mode(const request::Request& request);
-    base::Status limit_time(request::Request& request) const;
-    base::Status check_embedding(const request::Request& request) const;
+    base::Status choose_prefixes(request::Request& request);
+    base::Status check_embedding(const request::Request& request, uint64_t end_us) const;
+    base::Status add_provider_models(embed::Models& models, uint64_t end_us, bool is_read);
     Workers::Kind kind_of_work() const;
     // Returns false if a worker must run the call.
     bool try_on_loop();
@@ -163,6 +171,8 @@ class Call : public std::enable_shared_from_this<Call> {
     access::Permission permission_ = {access::Permission::Scope::everywhere, access::Level::manage};
     std::string collection_;
     base::MemoryHold memory_;
+    uint64_t reserved_bytes_ = 0;  // also if memory has no limit
+    int64_t retry_after_s_ = 0;    // if the provider has named a wait
     enum class Place : uint8_t { worker, loop, deferred } place_ = Place::worker;
     std::optional<size_t> read_kind_;       // for ShortReads
     std::optional<std::string> body_copy_;  // only on the loop

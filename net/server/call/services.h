@@ -1,17 +1,17 @@
 // Services: what all calls of a server share. Thread-safe: each member is, and `database`,
-// `cluster`, `exporter` and `dashboard` are set before the first call arrives.
+// `cluster`, `provider`, `exporter` and `dashboard` are set before the first call arrives.
 #pragma once
 
 #include <memory>
 
 #include "capi/remote/protocol.h"
 #include "core/base/clock.h"
-#include "core/embed/models.h"
 #include "core/engine/database.h"
 #include "net/server/access/keys.h"
 #include "net/server/call/cluster.h"
 #include "net/server/call/feeds.h"
 #include "net/server/call/leases.h"
+#include "net/server/call/provider.h"
 #include "net/server/call/quotas.h"
 #include "net/server/call/revocations.h"
 #include "net/server/call/shares.h"
@@ -43,8 +43,14 @@ struct Services {
     Shares shares{settings.buffered_max_mb << 20};
     // In a cluster, this one is empty and only limits the memory of requests.
     std::unique_ptr<engine::Database> database;
-    std::unique_ptr<Cluster> cluster;  // null without cluster mode
-    embed::Models models;
+    std::unique_ptr<Cluster> cluster;    // null without cluster mode
+    std::unique_ptr<Provider> provider;  // null without one
+    // The requests that wait for the provider, and their memory. That is limited to what 40 running
+    // writes of the largest size reserve.
+    base::MemoryBudget provider_reads{Workers::provider_waits_max};
+    base::MemoryBudget provider_writes{Workers::provider_waits_max};
+    base::MemoryBudget provider_read_bytes{80 * settings.request_bytes_max()};
+    base::MemoryBudget provider_write_bytes{80 * settings.request_bytes_max()};
     // A node of a cluster ends if snapshots leave no room for its log.
     snapshots::Store snapshots{settings.snapshots_path, snapshots::make_shelf(settings),
                                settings.memory_max_mb << 20, settings.encryption_key,

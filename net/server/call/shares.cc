@@ -7,6 +7,7 @@ namespace {
 // A quarter of the waiting requests and running streams in workers.cc, and of the limit in
 // feeds.cc.
 constexpr uint64_t kClientRequestsMax = 1024, kClientStreamsMax = 4, kClientFeedsMax = 256;
+constexpr uint64_t kClientProviderWaitsMax = 256;  // of Workers::provider_waits_max
 
 std::string client_of(const access::Rights& rights, std::string_view key) {
     // The condition is checked later, so the token may be revoked and must not use the share of its
@@ -26,6 +27,7 @@ std::shared_ptr<Share> make_share(uint64_t buffered_bytes_max) {
     share->exchanges_max = kClientRequestsMax;
     share->streams.set_bytes_max(kClientStreamsMax);
     share->feeds.set_bytes_max(kClientFeedsMax);
+    share->provider_waits.set_bytes_max(kClientProviderWaitsMax);
     return share;
 }
 

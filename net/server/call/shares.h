@@ -17,8 +17,8 @@
 namespace grape::net::server::call {
 
 struct Share : http::Buffers {
-    // These two budgets count streams, not bytes.
-    base::MemoryBudget streams, feeds;
+    // These budgets count streams and requests, not bytes.
+    base::MemoryBudget streams, feeds, provider_waits;
 };
 
 class Shares {

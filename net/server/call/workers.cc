@@ -23,9 +23,10 @@ uint32_t default_reads() {
 Workers::Workers(uint32_t reads_max)
     : reads_max_(reads_max != 0 ? reads_max : default_reads()),
       pools_{
-          FairPool({"grape-read", reads_max_, reads_max_, kWaitingMax, false}),
-          FairPool({"grape-write", kWritesMax, kWritesMax, kWaitingMax}),
-          FairPool({"grape-gateway", kClusterReadsMax, kClusterReadsMax, kWaitingMax}),
+          FairPool({"grape-read", reads_max_, reads_max_ + provider_waits_max, kWaitingMax, false}),
+          FairPool({"grape-write", kWritesMax, kWritesMax + provider_waits_max, kWaitingMax}),
+          FairPool({"grape-gateway", kClusterReadsMax, kClusterReadsMax + provider_waits_max,
+                    kWaitingMax}),
           FairPool({"grape-stream", kRunningStreamsMax, kOpenStreamsMax, kOpenStreamsMax}),
           FairPool({"grape-searches", kOpenStreamsMax, kOpenStreamsMax, kOpenStreamsMax}),
           FairPool({"grape-transfer", kRunningStreamsMax, kOpenTransfersMax, kOpenTransfersMax}),

@@ -22,6 +22,9 @@ class Workers {
         reflection
     };
 
+    // So many reads, and so many writes, can pause for the provider of models.
+    static constexpr uint32_t provider_waits_max = 1024;
+
     // With `reads_max` 0, two reads per core run at the same time.
     explicit Workers(uint32_t reads_max);
     static bool is_stream(Kind kind) { return kind >= Kind::point_stream; }

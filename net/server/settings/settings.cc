@@ -155,7 +155,7 @@ const Setting kSettings[] = {
     {"embedder.query_prefix", Text{&Settings::query_prefix}, "is put before texts to search for"},
     {"embedder.document_prefix", Text{&Settings::document_prefix}, "is put before texts to store"},
     {"embedder.timeout_sec", Whole{&Settings::embedder_timeout_s, 1, kDayS},
-     "time for each of four attempts"},
+     "time for each request to the provider"},
     {"cluster.enabled", Switch{&Settings::is_cluster},
      "as in Qdrant: reads QDRANT_URI and QDRANT_BOOTSTRAP, and never creates a single database"},
     {"cluster.uri", Text{&Settings::uri},
