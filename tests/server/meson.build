@@ -43,7 +43,7 @@ endforeach
 if get_option('python')
   test('server_package', from_path, args: ['pytest', files('package_test.py')],
     env: {'GRAPE_SERVER': grape_server.full_path(), 'GRAPE_PACKAGE': package_parent / 'grapedb'},
-    depends: [grape_server, package_program, package_files, package_server],
+    depends: [grape_server, package_lib, package_module, package_program, package_files, package_server],
     suite: 'server', timeout: 120)
   with_package = {
     'env': with_server['env'] + {'PYTHONPATH': package_parent, 'GRAPE_LIB': grape_lib.full_path(),

@@ -12,6 +12,7 @@ from __future__ import annotations
 import contextlib
 import functools
 import importlib
+import json
 import os
 import shutil
 import sys
@@ -115,6 +116,21 @@ def local_reranker(name: str = "Xenova/ms-marco-MiniLM-L-6-v2", **options: Any) 
     models = need("fastembed.rerank.cross_encoder", "texts").TextCrossEncoder
     rerank: Reranker = models(name, **_with_cache(models, name, options)).rerank
     return rerank
+
+
+def _serve() -> None:
+    """Runs the built-in models for net/server/call/local_models.cc. The standard input is a socket."""
+    with open(0, "rb") as requests, open(0, "wb", closefd=False) as answers:
+        for line in requests:
+            model, are_queries, texts = json.loads(line)
+            try:
+                answer = json.dumps(as_function(built_in(model))(texts, are_queries).tolist(), allow_nan=False)
+            except Exception as error:  # each package has its own kinds of errors
+                kind = "invalid" if isinstance(error, ImportError | InvalidError) else "failed"
+                parts = [str(error) or type(error).__name__, *getattr(error, "__notes__", [])]
+                answer = json.dumps({kind: "; ".join(parts).encode(errors="replace").decode()})
+            answers.write(answer.encode() + b"\n")
+            answers.flush()
 
 
 def _with_cache(models: Any, name: str, options: dict[str, Any]) -> dict[str, Any]:

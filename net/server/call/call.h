@@ -10,6 +10,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "core/embed/documents.h"
@@ -137,7 +138,7 @@ class Call : public std::enable_shared_from_this<Call> {
     // These five are defined in call_texts.cc, like has_models_for().
     base::Status replace_texts(request::Request& request, uint64_t began_us);
     base::Status check_strict_mode(const request::Request& request);
-    base::Status choose_prefixes(request::Request& request);
+    base::Status choose_models(request::Request& request, std::set<std::string>& local_names);
     base::Status check_embedding(const request::Request& request, uint64_t end_us) const;
     base::Status add_provider_models(embed::Models& models, uint64_t end_us, bool is_read);
     Workers::Kind kind_of_work() const;

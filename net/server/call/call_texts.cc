@@ -14,23 +14,21 @@ using base::Status;
 
 namespace {
 
-// A vector without a model may have numbers that were computed without prefixes.
-bool takes_prefixes(const reply::CollectionInfo& info, const std::string& vector,
-                    const std::string& prefixed_model) {
+// Returns null if the collection has no such dense vector.
+const std::string* stored_model(const reply::CollectionInfo& info, const std::string& vector) {
     const auto& vectors = info.config.vectors;
     const auto found = std::ranges::find(vectors, vector, &request::VectorParams::name);
-    if (found == vectors.end()) return false;
-    return found->model.empty() ? info.points_count == 0 : found->model == prefixed_model;
+    return found == vectors.end() ? nullptr : &found->model;
 }
 
 }  // namespace
 
-// The provider for one request. While it works, the call does not count as running, so its pool
-// starts other requests.
+// The provider or a local model, for one request. While it works, the call does not count as
+// running, so its pool starts other requests.
 class Call::ProviderModel final : public embed::Embedder {
   public:
-    ProviderModel(Call& call, uint64_t end_us, bool is_read)
-        : call_(call), end_us_(end_us), is_read_(is_read) {}
+    ProviderModel(Call& call, uint64_t end_us, bool is_read, bool is_local = false)
+        : call_(call), end_us_(end_us), is_read_(is_read), is_local_(is_local) {}
 
     Result<std::vector<embed::Vector>> embed(const embed::Texts& texts) const override {
         GRAPE_DCHECK(call_.place_ == Place::worker && call_.pool_ != nullptr);
@@ -41,11 +39,12 @@ class Call::ProviderModel final : public embed::Embedder {
         base::MemoryBudget& all_bytes =
             is_read_ ? services.provider_read_bytes : services.provider_write_bytes;
         base::MemoryHold bytes(all_bytes);
-        GRAPE_TRY(take_slot(call_.share_->provider_waits, "requests for the provider", own_slot));
+        GRAPE_TRY(take_slot(call_.share_->provider_waits, "requests for a model", own_slot));
         if (!slot.grow(1, "").ok() ||
             !bytes.grow(std::min(call_.reserved_bytes_, all_bytes.bytes_max()), "").ok())
-            return Status::make_busy("too many requests are waiting for the provider; try again");
+            return Status::make_busy("too many requests are waiting for a model; try again");
         const FairPool::Pause pause(*call_.pool_, call_.share_.get());
+        if (is_local_) return services.local_models.embed(texts);
         return services.provider->embed(
             texts, {end_us_, [this] { return why_not_to_wait(); }, call_.retry_after_s_});
     }
@@ -59,7 +58,7 @@ class Call::ProviderModel final : public embed::Embedder {
 
     Call& call_;
     const uint64_t end_us_;
-    const bool is_read_;
+    const bool is_read_, is_local_;
 };
 
 Status Call::add_provider_models(embed::Models& models, uint64_t end_us, bool is_read) {
@@ -70,6 +69,7 @@ Status Call::add_provider_models(embed::Models& models, uint64_t end_us, bool is
     return models.set(services_.settings.embedder_model, model);
 }
 
+// A handle with a URL runs local models itself, because this machine may lack their package.
 bool Call::has_models_for(const embed::Documents& documents) {
     embed::Models models;
     return add_provider_models(models, 0, true).ok() && documents.has_only_models_of(models);
@@ -90,14 +90,18 @@ Status Call::check_strict_mode(const request::Request& request) {
 }
 
 // Gives texts the name of the model with prefixes, if their vector has that model or is new. Should
-// the vector change meanwhile, the engine refuses the name.
-Status Call::choose_prefixes(request::Request& request) {
-    if (services_.provider == nullptr || services_.provider->prefixed_model().empty()) return {};
-    const std::string& prefixed = services_.provider->prefixed_model();
+// the vector change meanwhile, the engine refuses the name. Also collects the local models.
+Status Call::choose_models(request::Request& request, std::set<std::string>& local_names) {
+    const std::string prefixed = services_.provider ? services_.provider->prefixed_model() : "";
     std::map<std::string, reply::CollectionInfo> infos;
     const auto choose = [&](request::Document& text, const std::string& collection,
                             const std::string& vector) -> Status {
-        if (text.model != services_.settings.embedder_model) return {};
+        const bool is_provided = text.model == services_.settings.embedder_model;
+        if (is_provided ? prefixed.empty() : !services_.local_models.has(text.model)) return {};
+        if (!is_provided && text.model == LocalModels::default_model) {
+            local_names.insert(text.model);
+            return {};
+        }
         const auto [info, is_new] = infos.try_emplace(collection);
         if (is_new) {
             ClusterHeaders headers;
@@ -110,7 +114,19 @@ Status Call::choose_prefixes(request::Request& request) {
             GRAPE_ASSIGN(reply::Reply reply, execute_as_is(get, headers));
             info->second = std::get<reply::CollectionInfo>(std::move(reply.body));
         }
-        if (takes_prefixes(info->second, vector, prefixed)) text.model = prefixed;
+        const std::string* const stored = stored_model(info->second, vector);
+        if (is_provided) {
+            // A vector without a model may have numbers that were computed without prefixes.
+            const bool is_new_vector = stored && stored->empty() && info->second.points_count == 0;
+            if (is_new_vector || (stored && *stored == prefixed)) text.model = prefixed;
+            return {};
+        }
+        // Otherwise, each reader could make the server download and load all models.
+        if (stored == nullptr || *stored != text.model) {
+            return Status::make_invalid(text.field, ".model: the server runs '", text.model,
+                                        "' only for a vector that has this model");
+        }
+        local_names.insert(text.model);
         return {};
     };
     return embed::for_each_text(request.body, choose);
@@ -137,8 +153,12 @@ Status Call::replace_texts(request::Request& request, uint64_t began_us) {
     if (is_read && request.server_timeout_s != 0 && request.server_timeout_s <= UINT32_MAX)
         end_us = std::min(end_us, began_us + request.server_timeout_s * 1'000'000);
     const embed::CheckStop check_stop = [&] { return check_embedding(request, end_us); };
-    GRAPE_TRY(choose_prefixes(request));
+    std::set<std::string> local_names;
+    GRAPE_TRY(choose_models(request, local_names));
     embed::Models models;
+    for (const std::string& each : local_names)
+        GRAPE_TRY(
+            models.set(each, std::make_shared<const ProviderModel>(*this, end_us, is_read, true)));
     GRAPE_TRY(add_provider_models(models, end_us, is_read));
     embed::Documents documents(request.body);
     GRAPE_ASSIGN(const std::vector<embed::Vector> vectors, documents.embed(models, check_stop));

@@ -11,6 +11,7 @@
 #include "net/server/call/cluster.h"
 #include "net/server/call/feeds.h"
 #include "net/server/call/leases.h"
+#include "net/server/call/local_models.h"
 #include "net/server/call/provider.h"
 #include "net/server/call/quotas.h"
 #include "net/server/call/revocations.h"
@@ -45,7 +46,8 @@ struct Services {
     std::unique_ptr<engine::Database> database;
     std::unique_ptr<Cluster> cluster;    // null without cluster mode
     std::unique_ptr<Provider> provider;  // null without one
-    // The requests that wait for the provider, and their memory. That is limited to what 40 running
+    LocalModels local_models{settings};
+    // The requests that wait for these two, and their memory. That is limited to what 40 running
     // writes of the largest size reserve.
     base::MemoryBudget provider_reads{Workers::provider_waits_max};
     base::MemoryBudget provider_writes{Workers::provider_waits_max};

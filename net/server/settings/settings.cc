@@ -155,7 +155,7 @@ const Setting kSettings[] = {
     {"embedder.query_prefix", Text{&Settings::query_prefix}, "is put before texts to search for"},
     {"embedder.document_prefix", Text{&Settings::document_prefix}, "is put before texts to store"},
     {"embedder.timeout_sec", Whole{&Settings::embedder_timeout_s, 1, kDayS},
-     "time for each request to the provider"},
+     "time for each request to the provider or to a local model"},
     {"cluster.enabled", Switch{&Settings::is_cluster},
      "as in Qdrant: reads QDRANT_URI and QDRANT_BOOTSTRAP, and never creates a single database"},
     {"cluster.uri", Text{&Settings::uri},
@@ -382,10 +382,12 @@ Status read_environment(const std::vector<std::string>& variables, std::string_v
     return {};
 }
 
-// GRAPE_KEY is the variable of the command `grape`.
-Status read_database_key(const std::vector<std::string>& variables, Settings& out) {
+// Reads the variables of the command `grape`.
+Status read_command_variables(const std::vector<std::string>& variables, Settings& out) {
     for (std::string_view value : variables) {
-        if (base::take_until('=', value) != "GRAPE_KEY") continue;
+        const std::string_view name = base::take_until('=', value);
+        if (name == "GRAPE_PYTHON") out.python = value;
+        if (name != "GRAPE_KEY") continue;
         const Status status = set("storage.encryption_key", value, out);
         if (!status.ok()) return status.with_context("GRAPE_KEY");
     }
@@ -546,7 +548,7 @@ Result<Loaded> load(const Sources& sources, const Settings* running) {
     if (!sources.file.empty()) GRAPE_TRY(read_file(sources.file, out));
     read_otel_variables(sources.environment, out);
     GRAPE_TRY(read_environment(sources.environment, "QDRANT__", out));
-    GRAPE_TRY(read_database_key(sources.environment, out.settings));
+    GRAPE_TRY(read_command_variables(sources.environment, out.settings));
     GRAPE_TRY(read_environment(sources.environment, "GRAPE__", out));
     for (const auto& [key, value] : sources.command_line) GRAPE_TRY(set(key, value, out.settings));
     read_aws_keys(sources.environment, out.settings);

@@ -58,6 +58,7 @@ struct Settings {
 
     std::string embedder_provider = "none", embedder_url, embedder_model, embedder_key;
     std::string query_prefix, document_prefix;
+    std::string python;  // GRAPE_PYTHON, which the command of the Python package sets
     uint64_t embedder_dimensions = 0, embedder_timeout_s = 60;
 
     std::string log_level = "info", log_format = "text";
