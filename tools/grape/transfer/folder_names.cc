@@ -39,10 +39,11 @@ StoredFolders read_folders(const std::string& path, requests::Session& session) 
                 R"(,"filter":{"must_not":[{"is_empty":{"key":"hash"}}]})"));
         for (const support::Json& point : page["points"].elements()) {
             const support::Json payload = point["payload"];
-            out.names_and_origins.emplace(payload["folder"].text(), payload["origin"].text());
+            const std::string origin = payload.find("origin") ? payload["origin"].text() : "";
+            out.names_and_origins.emplace(payload["folder"].text(), origin);
             const std::string file = payload["file"].text();
             if (payload["folder"].text() == path || file.starts_with(path + '/'))
-                out.files[file] = {payload["origin"].text(), payload["hash"].text()};
+                out.files[file] = {origin, payload["hash"].text()};
         }
         from = page["next_page_offset"].raw();
     } while (from != "null");
