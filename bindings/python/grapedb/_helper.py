@@ -4,6 +4,8 @@
     parquet PATH                         writes the export on stdin as Parquet, and prints nothing unless it fails
     unpack zstd|xz|bzip2                 decompresses stdin
     embed MODEL query|passage            reads a JSON array of texts, and writes an array of their vectors
+    documents BYTES_MAX ENCODING         extracts the text of the files that stdin names; see _documents
+    encoding NAME                        fails unless Python knows this encoding
 """
 
 from __future__ import annotations
@@ -13,15 +15,11 @@ import shutil
 import signal
 import sys
 
-from ._frames import need
+from ._compression import unpacked
 
 
 def _unpack(codec: str) -> None:
-    if codec == "zstd":
-        source = need("pyarrow").CompressedInputStream(sys.stdin.buffer, codec)
-    else:
-        source = need("lzma" if codec == "xz" else "bz2").open(sys.stdin.buffer)
-    shutil.copyfileobj(source, sys.stdout.buffer, 1 << 20)
+    shutil.copyfileobj(unpacked(sys.stdin.buffer, codec), sys.stdout.buffer, 1 << 20)
 
 
 def _embed(model: str, role: str) -> None:
@@ -45,6 +43,12 @@ def main(task: str, *arguments: str) -> int:
             from ._parquet import write_parquet
 
             write_parquet(sys.stdin.buffer, *arguments)
+        elif task == "documents":
+            from ._documents import convert_all
+
+            convert_all(int(arguments[0]), arguments[1])
+        elif task == "encoding":
+            "a".encode(*arguments)
         else:
             (_unpack if task == "unpack" else _embed)(*arguments)
     except Exception as error:  # each package has its own kinds of errors
