@@ -67,9 +67,11 @@ const std::vector<const char*> kImportText = {
     "vector, the field named by --id-field is the id, and the other fields are the payload. "
     "A CSV file is read in the same way; its first line contains the names of the columns. "
     "Its delimiter, encoding and types are detected; --dry-run shows them.",
-    "With --embedder, FILE can be a folder. Its documents are split into passages. Repeat the "
-    "command to follow changes: it skips unchanged files, and deletes the passages of deleted "
-    "ones.",
+    "With --embedder, FILE can be a folder or a document. Text, Markdown and source code are split "
+    "into passages; the command of the Python package also reads HTML and docx, and with the extra "
+    "grapedb[documents] PDF. Hidden files and those in .gitignore are left out. A file that cannot "
+    "be read is named and skipped. Repeat the command to follow changes: it reads only new and "
+    "changed files, and deletes the passages of deleted ones.",
     "Points are written in requests of 1000, each applied completely or not at all. After an "
     "error or Ctrl-C, the points of completed requests remain in the collection; the message "
     "says how many points were imported and how to resume.",
@@ -110,6 +112,22 @@ const std::vector<Option> kImportOptions = {
                 "with --embedder: compute each vector from this field or column"),
     text_option("embedder", "COMMAND",
                 "computes the vectors of texts, as for `grape search`; `local` is a ready model"),
+    text_option("language", "NAME",
+                "with --embedder: the stop words and stems of a new collection's text index"),
+    {.name = "include",
+     .help = "import only the files of a folder that match, whatever their ending; can be repeated",
+     .value = Value::text,
+     .shown = "PATTERN",
+     .repeated = true},
+    {.name = "exclude",
+     .help = "leave out the files of a folder that match, as in .gitignore; can be repeated",
+     .value = Value::text,
+     .shown = "PATTERN",
+     .repeated = true},
+    {.name = "no-ignore", .help = "also import the files in .gitignore, and installed packages"},
+    text_option("encoding", "NAME",
+                "encoding of the documents that are not Unicode; by default it is detected"),
+    number_option("max-size", "skip documents with more than N MB of text; the default is 20"),
     {.name = "type",
      .help = "the type of a column: text, number, bool, json or decimal-comma; can be repeated",
      .value = Value::text,
@@ -138,7 +156,7 @@ const std::vector<Option> kImportOptions = {
 
 const Command kImport = {
     .name = "import",
-    .summary = "import points from a file or from a Qdrant server",
+    .summary = "import points from files, documents or a Qdrant server",
     .text = kImportText,
     .arguments = {kDatabase,
                   {.name = "COLLECTION", .help = kCollection.help, .required = false},
@@ -153,6 +171,12 @@ const Command kImport = {
           "grape import my.grape words vectors.npy --create"},
          {"vectors with payloads, and ids from a field of the payloads",
           "grape import my.grape words vectors.npy --payloads words.jsonl --id-field id --create"},
+         {"a folder of documents, without its drafts",
+          "grape import my.grape notes docs --embedder local --exclude drafts/ --create"},
+         {"one document, with the stop words and stems of its language",
+          "grape import my.grape notes manual.pdf --embedder local --language english --create"},
+         {"a table with a column of vectors",
+          "grape import my.grape items items.parquet --id-field id --create"},
          {"points from JSON lines", "grape import my.grape words points.jsonl"},
          {"more vectors for the same collection",
           "grape import my.grape words february.npy --append"},

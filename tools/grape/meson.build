@@ -9,14 +9,16 @@ syntax_lib = static_library('grape_syntax', 'syntax/arguments.cc', 'syntax/comma
 
 # The code that reads and writes users' files. A fuzz target also uses it.
 readers_lib = static_library('grape_readers',
+  'documents/converter.cc', 'documents/inline_markup.cc', 'documents/kind.cc', 'documents/listing.cc',
+  'documents/markup.cc', 'documents/passage_writer.cc', 'documents/patterns.cc', 'documents/reader.cc',
+  'documents/splitter.cc',
   'input/cell_types.cc', 'input/csv_cells.cc', 'input/csv_dialect.cc', 'input/csv_reader.cc', 'input/encoding.cc',
   'input/file_format.cc', 'input/input_file.cc', 'input/json_reader.cc', 'input/line_reader.cc',
   'input/npy_header.cc', 'input/object_reader.cc', 'input/qdrant_server.cc', 'input/standard_input.cc',
   'input/text_file.cc', 'input/vector_file.cc', 'requests/filter_option.cc', 'requests/payload_fields.cc',
   'requests/search_query.cc', 'requests/session.cc', 'requests/vector_params.cc', 'support/embedder.cc',
   'support/failure.cc', 'support/json.cc', 'support/output.cc', 'support/program.cc', 'support/progress.cc',
-  'support/similar.cc', 'support/terminal.cc', 'transfer/column_source.cc', 'transfer/documents.cc',
-  'transfer/folder_names.cc',
+  'support/similar.cc', 'support/terminal.cc', 'transfer/column_source.cc', 'transfer/folder_names.cc',
   'transfer/export_file.cc', 'transfer/export_header.cc', 'transfer/file_list.cc', 'transfer/import_ids.cc',
   'transfer/line_source.cc', 'transfer/point_maker.cc', 'transfer/point_source.cc', 'transfer/target.cc',
   link_with: syntax_lib,

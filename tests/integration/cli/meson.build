@@ -11,6 +11,7 @@ cli_tests = {
   'import': files('import_test.py'),
   'old_databases': files('old_databases_test.py'),
   'pages': files('pages_test.py'),
+  'passages': files('passages_test.py'),
   'qdrant': files('qdrant_test.py'),
   'recall': files('recall_test.py'),
   'repair': files('repair_test.py'),

@@ -10,6 +10,8 @@ namespace grape::cli::commands {
 support::Exit run_create(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_import(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_import_qdrant(const syntax::Arguments& arguments, support::Output& out);
+// Whether FILE is a folder or a document. If not, throws a Failure for the options that need one.
+bool imports_documents(const syntax::Arguments& arguments);
 support::Exit run_import_documents(const syntax::Arguments& arguments, support::Output& out);
 // Throws a Failure if an import of a file has options that need --from-qdrant.
 void refuse_qdrant_options(const syntax::Arguments& arguments);

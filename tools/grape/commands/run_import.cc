@@ -9,7 +9,6 @@
 #include "tools/grape/commands/run.h"
 #include "tools/grape/support/interrupts.h"
 #include "tools/grape/support/progress.h"
-#include "tools/grape/transfer/documents.h"
 #include "tools/grape/transfer/file_list.h"
 #include "tools/grape/transfer/import_ids.h"
 #include "tools/grape/transfer/target.h"
@@ -197,10 +196,8 @@ support::Exit run_import(const syntax::Arguments& arguments, support::Output& ou
         if (!arguments.has(argument.name))
             throw arguments.wrong(cat(argument.name, ": required (", argument.help, ")"));
     }
-    const std::string first = arguments.list("FILE").front();
-    if (arguments.has("embedder") && transfer::is_folder(first) &&
-        !transfer::is_other_database(first))
-        return run_import_documents(arguments, out);
+    transfer::check_language(arguments);
+    if (imports_documents(arguments)) return run_import_documents(arguments, out);
     transfer::FileList files(arguments);
     Warnings warnings(out);
     warnings.add(files.source().warnings());

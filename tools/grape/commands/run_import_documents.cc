@@ -1,13 +1,20 @@
-// `grape import FOLDER --embedder`: keeps the passages of a folder's documents in a collection.
-// Each passage has a hash of its file and the embedder. All passages of a file are replaced in one
-// request.
+// `grape import FOLDER --embedder`: keeps the passages of documents in a collection. Each passage
+// has a hash of its file and the embedder, so unchanged files are not read again.
+//
+// Invariants: a file loses its passages only if it is deleted, ignored, excluded or read again.
+#include <algorithm>
 #include <map>
+#include <set>
 
+#include "core/base/system/files.h"
 #include "tools/grape/commands/optimize.h"
 #include "tools/grape/commands/run.h"
+#include "tools/grape/documents/listing.h"
+#include "tools/grape/documents/passage_writer.h"
+#include "tools/grape/input/file_format.h"
 #include "tools/grape/support/embedder.h"
-#include "tools/grape/support/progress.h"
-#include "tools/grape/transfer/documents.h"
+#include "tools/grape/support/program.h"
+#include "tools/grape/transfer/file_list.h"
 #include "tools/grape/transfer/folder_names.h"
 #include "tools/grape/transfer/target.h"
 
@@ -17,107 +24,323 @@ namespace {
 using support::cat;
 using support::quote;
 
-// FNV-1a, which is stored.
-std::string hash_of(std::string_view text) {
-    uint64_t hash = 0xcbf29ce484222325;
-    for (const char each : text) hash = (hash ^ static_cast<uint8_t>(each)) * 0x100000001b3;
-    return cat(hash);
+constexpr uint64_t kDocumentMbDefault = 20, kDocumentMbMax = 200;
+constexpr const char* kOnlyForDocuments[] = {"include", "exclude", "no-ignore", "encoding",
+                                             "max-size"};
+
+// A folder, or some files in it that the user has named.
+struct DocumentSource {
+    std::string folder;
+    std::vector<std::string> names;  // none: the whole folder
+};
+
+std::vector<DocumentSource> document_sources(const syntax::Arguments& arguments) {
+    std::vector<DocumentSource> out;
+    for (std::string path : arguments.list("FILE")) {
+        quote(path);  // checks the encoding
+        base::system::Attributes found;
+        if (const int error = read_attributes({base::system::kNoHandle, path.c_str()}, found))
+            throw support::system_failure("cannot open", path, error);
+        if (found.kind == base::system::Attributes::Kind::other)
+            throw support::Failure(support::Exit::invalid, path + ": is a pipe or a device");
+        while (path.size() > 1 && path.ends_with('/')) path.pop_back();
+        while (path.starts_with("./")) path.erase(0, path.find_first_not_of('/', 1));
+        if (found.kind == base::system::Attributes::Kind::directory) {
+            out.push_back({path, {}});
+            continue;
+        }
+        const size_t end = path.find_last_of(base::system::kSeparators);
+        const std::string folder = end == path.npos ? "." : path.substr(0, end);
+        if (out.empty() || out.back().folder != folder || out.back().names.empty())
+            out.push_back({folder, {}});
+        out.back().names.push_back(path.substr(end + 1));
+    }
+    return out;
 }
 
-std::string hash_of_document(const syntax::Arguments& arguments, const std::string& text) {
-    return hash_of(cat(arguments.text("embedder"), '\n', text));
+// Returns "a, b, c, d, e and 7 more".
+std::string some_paths(std::vector<std::string> paths) {
+    constexpr size_t kShown = 5;
+    const size_t more = paths.size() - std::min(paths.size(), kShown);
+    paths.resize(paths.size() - more);
+    return support::join(paths, ", ") + (more == 0 ? std::string() : cat(" and ", more, " more"));
 }
 
-class FolderImport {
+// Whether the set contains the path, or a folder above it.
+bool covers(const std::set<std::string>& paths, std::string path) {
+    while (!paths.contains(path)) {
+        const size_t end = path.rfind('/');
+        if (end == path.npos) return false;
+        path.resize(end);
+    }
+    return true;
+}
+
+class DocumentImport {
   public:
-    FolderImport(const syntax::Arguments& arguments, requests::Session& session, std::string folder)
-        : arguments_(arguments), session_(session), folder_(std::move(folder)) {
-        for (std::string from = "null"; read_hashes(from);) {
-        }
+    DocumentImport(const syntax::Arguments& arguments, support::Output& out)
+        : arguments_(arguments),
+          out_(out),
+          reader_({arguments.text("embedder"), arguments.text("encoding"),
+                   arguments.number("max-size", 1, kDocumentMbMax).value_or(kDocumentMbDefault)}),
+          progress_("import", 0, is_shown()) {
+        for (const std::string& each : arguments.list("include")) selection_.included.add(each);
+        for (const std::string& each : arguments.list("exclude")) selection_.excluded.add(each);
+        selection_.database = arguments.text("DATABASE");
+        selection_.ignores = !arguments.has("no-ignore");
     }
 
-    void add(const std::string& path) {
-        const std::string text = transfer::read_document(path),
-                          hash = hash_of_document(arguments_, text);
-        const auto stored = hashes_.extract(path);
-        const std::vector<transfer::Passage> passages = transfer::passages_of(text);
-        if (stored.empty() ? passages.empty() : stored.mapped() == hash) {
-            ++unchanged;
-            return;
+    bool is_shown() const { return !out_.json() && !arguments_.has("quiet"); }
+
+    // Finds the changed and the deleted files. Without a session, all files count as new.
+    void plan(DocumentSource source, requests::Session* session) {
+        progress_.update(0, 0);
+        if (session != nullptr && is_name_taken(source.folder, *session)) {
+            source.folder = transfer::absolute_folder(source.folder);
+            out_.hint(cat("another folder has this name in the collection, so this one is ",
+                          source.folder));
         }
-        ++changed;
-        files_.push_back(path);
-        const std::string name = arguments_.text("using");
-        for (size_t i = 0; i < passages.size(); ++i) {
-            points_ +=
-                cat(points_.empty() ? "" : ",", "{\"id\":", quote(cat(hash_of(path), '#', i)),
-                    ",\"vector\":{", quote(name), ":{\"blob\":0,\"row\":", texts_.size(),
-                    "}},\"payload\":{\"folder\":", quote(folder_), ",\"origin\":", origin_,
-                    ",\"file\":", quote(path), ",\"line\":", passages[i].line, ",\"hash\":\"", hash,
-                    "\",\"text\":", quote(passages[i].text), "}}");
-            texts_.push_back(passages[i].text);
+        documents::Listing listing;
+        if (source.names.empty()) listing = documents::list_documents(source.folder, selection_);
+        for (const std::string& name : source.names)
+            listing.documents.push_back(cat(source.folder, '/', name));
+        StoredFiles stored;
+        if (session != nullptr) stored = read_stored(source, listing.documents, *session);
+        for (const std::string& path : listing.documents) {
+            const auto old = stored.extract(path);
+            if (seen_.insert(path).second)
+                plan_file(source, path, old.empty() ? nullptr : &old.mapped());
         }
-        if (texts_.size() >= arguments_.number("batch", 1).value_or(1000)) write();
+        plan_missing(listing, stored);
+        if (source.names.empty()) name_left_out(source.folder, listing);
     }
 
-    // Deletes the passages of the files that were not added.
-    void finish() {
-        deleted = hashes_.size();
-        for (const auto& [path, hash] : hashes_) files_.push_back(path);
-        write();
-        if (!has_moved_) return;
-        session_.on_collection(
-            "set_payload", cat(R"("payload":{"origin":)", origin_,
-                               R"(},"filter":{"must":[{"key":"folder","match":{"value":)",
-                               quote(folder_), R"(}}],"must_not":[{"is_empty":{"key":"hash"}}]})"));
+    void name_left_out(const std::string& folder, const documents::Listing& listing) {
+        const std::string hint = cat(" matches nothing in ", folder, "; patterns begin within it");
+        if (arguments_.has("include") && listing.documents.empty()) warn("--include" + hint);
+        if (arguments_.has("exclude") && listing.excluded.empty()) warn("--exclude" + hint);
+        if (!listing.others.empty()) {
+            warn(cat("files of unknown kinds are left out: ", some_paths(listing.others),
+                     "; --include reads them as text"));
+        }
+        if (!listing.ignored.empty() && is_shown())
+            note(cat("ignored: ", some_paths(listing.ignored), "; --no-ignore imports them"));
     }
 
-    uint64_t changed = 0, unchanged = 0, deleted = 0, points = 0;
+    void show_passages() {
+        for (Change& change : changes_) {
+            if (!read(change)) continue;
+            const std::string& path = change.file.document.path;
+            const size_t count = std::exchange(change.file.passages, {}).size();
+            out_.line(out_.json() ? cat("{\"file\":", quote(path), ",\"points\":", count, "}")
+                                  : cat(path, ": ", support::points_text(count)));
+        }
+        progress_.clear();
+        if (out_.json() && !warnings_.empty()) out_.line(cat("{", problems_json(), "}"));
+    }
+
+    void write(requests::Session& session) {
+        if (is_shown() && !changes_.empty())
+            note(cat("import: reading ", support::grouped(changes_.size()),
+                     changes_.size() == 1 ? " file" : " files"));
+        progress_.update(0, 0);
+        documents::PassageWriter writer(arguments_, session, progress_);
+        double total = 0, done = 0;
+        for (const Change& change : changes_) total += weight_of(change.file.document);
+        for (Change& change : changes_) {
+            change.file.first_part = done / total;
+            done += weight_of(change.file.document);
+            change.file.last_part = done / total;
+            if (!read(change)) continue;
+            if (change.file.passages.empty() && !change.is_stored) {
+                ++unchanged_;
+                continue;
+            }
+            ++changed_;
+            writer.add(std::move(change.file));
+        }
+        for (const std::string& path : deleted_) {
+            documents::PassageWriter::File file;
+            file.document.path = path;
+            writer.add(std::move(file));
+        }
+        writer.finish();
+        for (const std::string& folder : moved_) {
+            session.on_collection(
+                "set_payload",
+                cat(R"("payload":{"origin":)", quote(transfer::absolute_folder(folder)),
+                    R"(},"filter":{"must":[{"key":"folder","match":{"value":)", quote(folder),
+                    R"(}}],"must_not":[{"is_empty":{"key":"hash"}}]})"));
+        }
+        progress_.clear();
+        report(writer.points());
+    }
+
+    // Throws the first error of a file that the user has named.
+    void check_named_files() const {
+        if (named_failure_) throw support::Failure(*named_failure_);
+    }
 
   private:
-    bool read_hashes(std::string& from) {
-        const support::Json page = session_.on_collection(
-            "scroll_points",
-            cat(R"("with_payload":["file","hash","origin"],"limit":10000,"offset":)", from,
-                R"(,"filter":{"must":[{"key":"folder","match":{"value":)", quote(folder_), "}}]}"));
-        for (const support::Json& point : page["points"].elements()) {
-            hashes_[point["payload"]["file"].text()] = point["payload"]["hash"].text();
-            has_moved_ = has_moved_ || quote(point["payload"]["origin"].text()) != origin_;
-        }
-        from = page["next_page_offset"].raw();
-        return from != "null";
+    struct Stored {
+        std::string hash, folder, origin;
+    };
+    using StoredFiles = std::map<std::string, Stored>;
+    struct Change {
+        documents::PassageWriter::File file;
+        bool is_stored = false, is_named = false;
+    };
+
+    // Estimates the bytes of text, to show the progress.
+    static double weight_of(const documents::Document& document) {
+        return 500 + static_cast<double>(document.size_bytes) / (document.needs_python ? 5 : 1);
     }
 
-    void write() {
-        if (files_.empty()) return;
-        std::vector<float> vectors;
-        std::vector<grape_blob> blobs;
-        if (!texts_.empty()) {
-            vectors = support::embed_passages(arguments_.text("embedder"), texts_);
-            blobs = {{vectors.data(), texts_.size(), 0, GRAPE_F32,
-                      static_cast<uint32_t>(vectors.size() / texts_.size())}};
+    bool is_name_taken(const std::string& folder, requests::Session& session) const {
+        return transfer::is_name_taken(folder, session, [this](const std::string& path) {
+            try {
+                return reader_.inspect(path, true).hash;
+            } catch (const support::Failure&) {
+                return std::string();
+            }
+        });
+    }
+
+    StoredFiles read_stored(const DocumentSource& source, const std::vector<std::string>& paths,
+                            requests::Session& session) {
+        const std::string origin = transfer::absolute_folder(source.folder);
+        const std::string condition =
+            source.names.empty()
+                ? cat(R"("folder","match":{"value":)", quote(source.folder))
+                : cat(R"("file","match":{"any":[)", support::join(paths, ",", quote), "]");
+        StoredFiles out;
+        std::string from = "null";
+        do {
+            const support::Json page = session.on_collection(
+                "scroll_points",
+                cat(R"("with_payload":["file","hash","folder","origin"],"limit":10000,"offset":)",
+                    from, R"(,"filter":{"must":[{"key":)", condition,
+                    R"(}}],"must_not":[{"is_empty":{"key":"hash"}},{"is_empty":{"key":"folder"}}]})"));
+            for (const support::Json& point : page["points"].elements()) {
+                const support::Json payload = point["payload"];
+                const Stored file{payload["hash"].text(), payload["folder"].text(),
+                                  payload["origin"].text()};
+                if (file.folder == source.folder && file.origin != origin)
+                    moved_.insert(file.folder);
+                out[payload["file"].text()] = file;
+            }
+            from = page["next_page_offset"].raw();
+        } while (from != "null");
+        return out;
+    }
+
+    void plan_file(const DocumentSource& source, const std::string& path, const Stored* stored) {
+        Change change{{}, stored != nullptr, !source.names.empty()};
+        try {
+            change.file.document = reader_.inspect(path, change.is_named);
+        } catch (const support::Failure& failure) {
+            return skip(failure, change);
         }
-        session_.on_collection(
-            "batch_update",
-            cat(R"("operations":[{"delete":{"filter":{"must":[{"key":"file","match":{"any":[)",
-                support::join(files_, ",", quote),
-                R"(]}}],"must_not":[{"is_empty":{"key":"folder"}},)",
-                R"({"is_empty":{"key":"hash"}}]}}},{"upsert":{"points":[)", points_, "]}}]"),
-            blobs);
-        points += texts_.size();
-        files_.clear();
-        texts_.clear();
-        points_.clear();
+        if (stored != nullptr && stored->hash == change.file.document.hash) {
+            ++unchanged_;
+            return;
+        }
+        // A single file stays part of the folder with which it was imported.
+        change.file.folder = stored != nullptr ? stored->folder : source.folder;
+        change.file.origin = transfer::absolute_folder(change.file.folder);
+        reader_.prepare(change.file.document);
+        changes_.push_back(std::move(change));
+    }
+
+    // Decides about the stored files that are not among the documents.
+    void plan_missing(const documents::Listing& listing, const StoredFiles& stored) {
+        std::set<std::string> unreadable, unread(listing.others.begin(), listing.others.end()),
+            unwanted(listing.ignored.begin(), listing.ignored.end());
+        unread.insert(listing.unselected.begin(), listing.unselected.end());
+        unwanted.insert(listing.excluded.begin(), listing.excluded.end());
+        for (const documents::Listing::Problem& problem : listing.unreadable) {
+            unreadable.insert(problem.path);
+            const auto inside = stored.lower_bound(problem.path + '/');
+            const bool is_stored =
+                stored.contains(problem.path) ||
+                (inside != stored.end() && inside->first.starts_with(problem.path + '/'));
+            skip({support::Exit::io, problem.message}, {{}, is_stored, false});
+        }
+        std::vector<std::string> kept, dropped;
+        for (const auto& [path, file] : stored) {
+            if (covers(unreadable, path) || seen_.contains(path)) continue;
+            if (covers(unread, path)) {
+                kept.push_back(path);
+                continue;
+            }
+            if (covers(unwanted, path)) dropped.push_back(path);
+            deleted_.insert(path);
+        }
+        if (!kept.empty())
+            warn(cat("files that are not selected keep their old passages: ", some_paths(kept)));
+        if (!dropped.empty())
+            warn(cat("ignored and excluded files lose their passages: ", some_paths(dropped)));
+    }
+
+    bool read(Change& change) {
+        std::vector<std::string> warnings;
+        try {
+            change.file.passages = reader_.read(change.file.document, warnings);
+        } catch (const support::Failure& failure) {
+            skip(failure, change);
+            return false;
+        }
+        for (const std::string& each : warnings) warn(each);
+        return true;
+    }
+
+    void skip(const support::Failure& failure, const Change& change) {
+        ++skipped_;
+        if (change.is_named && !named_failure_) {
+            named_failure_ = failure;
+            return;
+        }
+        warn(cat(failure.message(),
+                 change.is_stored ? "; skipped, and its old passages are kept" : "; skipped"));
+    }
+
+    void note(const std::string& text) {
+        progress_.clear();
+        out_.hint(text);
+    }
+
+    void warn(const std::string& text) {
+        warnings_.push_back(text);
+        note("warning: " + text);
+    }
+
+    std::string problems_json() const {
+        return cat("\"skipped_files\":", skipped_, ",\"warnings\":[",
+                   support::join(warnings_, ",", support::quote_any), "]");
+    }
+
+    void report(uint64_t points) {
+        out_.line(out_.json()
+                      ? cat("{\"points\":", points, ",\"changed_files\":", changed_,
+                            ",\"unchanged_files\":", unchanged_,
+                            ",\"deleted_files\":", deleted_.size(), ",", problems_json(), "}")
+                      : cat("imported ", support::points_text(points), "; files: ", changed_,
+                            " new or changed, ", unchanged_, " unchanged, ", deleted_.size(),
+                            " deleted",
+                            skipped_ == 0 ? std::string() : cat(", ", skipped_, " skipped")));
     }
 
     const syntax::Arguments& arguments_;
-    requests::Session& session_;
-    const std::string folder_;
-    const std::string origin_ = quote(transfer::absolute_folder(folder_));
-    std::map<std::string, std::string> hashes_;  // of the stored files that were not added yet
-    std::vector<std::string> files_, texts_;     // of the next request
-    std::string points_;
-    bool has_moved_ = false;
+    support::Output& out_;
+    documents::Selection selection_;
+    documents::Reader reader_;
+    support::Progress progress_;
+    std::vector<Change> changes_;
+    std::set<std::string> seen_, deleted_;  // files
+    std::set<std::string> moved_;           // folders
+    std::vector<std::string> warnings_;
+    std::optional<support::Failure> named_failure_;
+    uint64_t changed_ = 0, unchanged_ = 0, skipped_ = 0;
 };
 
 void prepare(const syntax::Arguments& arguments, requests::Session& session,
@@ -132,64 +355,57 @@ void prepare(const syntax::Arguments& arguments, requests::Session& session,
     transfer::check_options(arguments, "", session, out);
 }
 
-}  // namespace
-
-support::Exit run_import_documents(const syntax::Arguments& arguments, support::Output& out) {
+void check_document_options(const syntax::Arguments& arguments) {
     for (const char* name :
          {"payloads", "first-id", "append", "replace", "id-field", "vector-field", "text-field",
           "delimiter", "no-quotes", "columns", "type", "skip", "limit", "format"}) {
         if (arguments.has(name))
-            throw arguments.wrong(cat("--", name, ": not allowed with a folder of documents"));
+            throw arguments.wrong(cat("--", name, ": not allowed with documents"));
     }
-    if (arguments.list("FILE").size() != 1)
-        throw arguments.wrong("FILE: import one folder at a time");
-    std::string path = arguments.text("FILE");
-    while (path.size() > 1 && path.ends_with('/')) path.pop_back();
-    while (path.starts_with("./")) path.erase(0, 2);
-    transfer::Folder folder = transfer::list_documents(path);
-    if (folder.other_files != 0)
-        out.hint(
-            cat("warning: files that are no regular texts, such as .md or .txt, are left out: ",
-                folder.other_files));
+    if (!arguments.has("encoding")) return;
+    const std::string name = arguments.text("encoding");
+    if (!support::run_program(support::python_words("--encoding", {"encoding", name}), ""))
+        throw arguments.wrong("--encoding: expected a name such as windows-1251 or shift_jis");
+}
+
+}  // namespace
+
+bool imports_documents(const syntax::Arguments& arguments) {
+    const std::string first = arguments.list("FILE").front();
+    if (arguments.has("embedder") && first != "-" && !transfer::is_other_database(first)) {
+        if (transfer::is_folder(first)) return true;
+        const bool is_table =
+            arguments.has("text-field") || arguments.has("format") ||
+            (input::format_named(input::format_name(first)) && !documents::kind_of(first));
+        if (!is_table) return true;
+    }
+    for (const char* name : kOnlyForDocuments) {
+        if (arguments.has(name))
+            throw arguments.wrong(cat("--", name, ": only for documents, with --embedder"));
+    }
+    return false;
+}
+
+support::Exit run_import_documents(const syntax::Arguments& arguments, support::Output& out) {
+    check_document_options(arguments);
+    const std::vector<DocumentSource> sources = document_sources(arguments);
+    DocumentImport import(arguments, out);
     if (arguments.has("dry-run")) {
-        for (const std::string& each : folder.documents) {
-            const size_t passages = transfer::passages_of(transfer::read_document(each)).size();
-            out.line(out.json() ? cat("{\"file\":", quote(each), ",\"points\":", passages, "}")
-                                : cat(each, ": ", support::points_text(passages)));
-        }
-        return support::Exit::ok;
+        for (const DocumentSource& source : sources) import.plan(source, nullptr);
+        import.show_passages();
+        out.finish();
+    } else {
+        requests::Session session(arguments, arguments.has("create") ? requests::Access::create
+                                                                     : requests::Access::write);
+        prepare(arguments, session, out);
+        for (const DocumentSource& source : sources) import.plan(source, &session);
+        import.write(session);
+        out.finish();
+        if (!arguments.has("no-optimize"))
+            optimize(session, arguments.text("COLLECTION"), import.is_shown());
+        session.close();
     }
-    requests::Session session(
-        arguments, arguments.has("create") ? requests::Access::create : requests::Access::write);
-    prepare(arguments, session, out);
-    const auto hash_of_file = [&](const std::string& file) {
-        return hash_of_document(arguments, transfer::read_document(file));
-    };
-    if (transfer::is_name_taken(path, session, hash_of_file)) {
-        path = transfer::absolute_folder(path);
-        folder = transfer::list_documents(path);
-        out.hint(cat("another folder has this name in the collection, so this one is ", path));
-    }
-    const bool shown = !out.json() && !arguments.has("quiet");
-    support::Progress progress("import", 0, shown);
-    FolderImport import(arguments, session, path);
-    for (size_t i = 0; i < folder.documents.size(); ++i) {
-        import.add(folder.documents[i]);
-        if (import.points != 0)
-            progress.update(import.points,
-                            static_cast<double>(i) / static_cast<double>(folder.documents.size()));
-    }
-    import.finish();
-    progress.clear();
-    out.line(out.json() ? cat("{\"points\":", import.points, ",\"changed_files\":", import.changed,
-                              ",\"unchanged_files\":", import.unchanged,
-                              ",\"deleted_files\":", import.deleted, "}")
-                        : cat("imported ", support::points_text(import.points),
-                              "; files: ", import.changed, " new or changed, ", import.unchanged,
-                              " unchanged, ", import.deleted, " deleted"));
-    out.finish();
-    if (!arguments.has("no-optimize")) optimize(session, arguments.text("COLLECTION"), shown);
-    session.close();
+    import.check_named_files();
     return support::Exit::ok;
 }
 

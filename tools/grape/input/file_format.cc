@@ -45,7 +45,8 @@ FileFormat file_format(const std::string& path, const std::string& given) {
         support::cat(
             path,
             ": unknown format; expected a name that ends with .npy, .fvecs, .bvecs, .fbin, "
-            ".csv, .tsv, .json, .jsonl, .parquet, .arrow, .npz, .h5 or .xlsx; or use --format"));
+            ".csv, .tsv, .json, .jsonl, .parquet, .arrow, .npz, .h5 or .xlsx; or use --format, "
+            "or --embedder for a document"));
 }
 
 }  // namespace grape::cli::input

@@ -93,6 +93,12 @@ std::span<const Example> first_steps() {
                 "grape import my.grape words vectors.npy --create"},
         Example{"find the nearest neighbours of its first row",
                 "grape search my.grape words --file vectors.npy --row 0"},
+        Example{"import a folder of documents, with the Python package",
+                "grape import my.grape notes docs --embedder local --create"},
+        Example{"ask a question about them",
+                "grape search my.grape notes --text 'when does the ferry leave?'"},
+        Example{"import a table",
+                "grape import my.grape items items.csv --vector-field embedding --create"},
         Example{"describe the database", "grape info my.grape"}};
     return kSteps;
 }

@@ -1,7 +1,8 @@
 #include "tools/grape/transfer/file_list.h"
 
+#include <cerrno>
+
 #include "core/base/system/command/owned_handle.h"
-#include "tools/grape/transfer/documents.h"
 
 namespace grape::cli::transfer {
 namespace {
@@ -18,6 +19,12 @@ input::FileFormat format_of(const std::string& path, const syntax::Arguments& ar
 }
 
 }  // namespace
+
+bool is_folder(const std::string& path) {
+    std::vector<std::string> names;
+    const int error = base::system::list({base::system::kNoHandle, path.c_str()}, names);
+    return error == 0 || error == EACCES;
+}
 
 bool is_other_database(const std::string& path) {
     const std::string chroma = path + "/chroma.sqlite3";

@@ -26,6 +26,7 @@ class FileList {
     std::unique_ptr<PointSource> source_;
 };
 
+bool is_folder(const std::string& path);
 // Whether the Python package can read the directory as a table of another database.
 bool is_other_database(const std::string& path);
 

@@ -103,8 +103,15 @@ NewCollection collection_for(requests::NamedVectors vectors, const syntax::Argum
     NewCollection out = {support::cat("\"vectors\":", requests::vectors_json(vectors)), false, {}};
     if (embedder.empty()) return out;
     out.members += support::cat(",\"metadata\":{\"text_field\":", support::quote(field), "}");
-    out.indexes.emplace_back(requests::path_of_key(field), R"({"type":"text","scoring":true})");
+    out.indexes.emplace_back(requests::path_of_key(field), text_index_for(arguments));
     return out;
+}
+
+std::string text_index_for(const syntax::Arguments& arguments) {
+    std::string out = R"({"type":"text","scoring":true)";
+    if (arguments.has("language"))
+        out += support::cat(",\"language\":", support::quote(arguments.text("language")));
+    return out + '}';
 }
 
 support::Failure missing_field(const std::string& name, std::string_view what,

@@ -88,6 +88,8 @@ std::unique_ptr<input::ObjectReader> open_payloads(const syntax::Arguments& argu
 // Applies the options for a new collection. `distance` is that of the file, or empty.
 NewCollection collection_for(requests::NamedVectors vectors, const syntax::Arguments& arguments,
                              const std::string& distance);
+// Returns the settings of the text index of a new collection, as JSON.
+std::string text_index_for(const syntax::Arguments& arguments);
 // Returns an error without a position, which lists the fields of the object.
 support::Failure missing_field(const std::string& name, std::string_view what,
                                const base::JsonParts& object);

@@ -2,12 +2,56 @@
 
 #include <algorithm>
 
+#include "tools/grape/requests/payload_fields.h"
 #include "tools/grape/support/embedder.h"
 
 namespace grape::cli::transfer {
 
 using support::cat;
 using support::Json;
+
+namespace {
+
+// Returns the settings of a text index that depend on its language.
+std::string language_settings(const Json& index) {
+    const Json params = index["params"];
+    return cat(params["stemmer"].raw(), params["stopwords"].raw(), params["tokenizer"].raw());
+}
+
+// The library knows the languages, so this creates the index in memory.
+std::string wanted_language_settings(const syntax::Arguments& arguments) {
+    requests::Session session;
+    session.request(requests::request_text("create_collection", "c",
+                                           R"("vectors":{"size":1,"distance":"Dot"})"));
+    try {
+        session.request(requests::request_text(
+            "create_field_index", "c",
+            cat(R"("field_name":"text","field_schema":)", text_index_for(arguments))));
+    } catch (const support::Failure& failure) {
+        const std::string& message = failure.message();
+        throw arguments.wrong(cat("--language:", message.substr(message.find(':') + 1)));
+    }
+    return language_settings(
+        session.request(requests::request_text("get_collection", "c"))["payload_schema"]["text"]);
+}
+
+void warn_of_other_language(const syntax::Arguments& arguments, requests::Session& session,
+                            const support::Output& out) {
+    if (!arguments.has("language")) return;
+    const std::string field = requests::path_of_key(arguments.text_or("text-field", "text"));
+    const Json index = session.on_collection("get_collection")["payload_schema"][field];
+    if (language_settings(index) == wanted_language_settings(arguments)) return;
+    out.hint(cat("warning: --language: the collection '", arguments.text("COLLECTION"),
+                 "' keeps its text index; `grape create-index --language` changes it"));
+}
+
+}  // namespace
+
+void check_language(const syntax::Arguments& arguments) {
+    if (!arguments.has("language")) return;
+    if (!arguments.has("embedder")) throw arguments.wrong("--language: requires --embedder");
+    wanted_language_settings(arguments);
+}
 
 void create_missing(const NewCollection& wanted, requests::Session& session) {
     const bool exists = session.on_collection("collection_exists")["exists"].boolean();
@@ -26,6 +70,7 @@ void create_missing(const NewCollection& wanted, requests::Session& session) {
 
 void check_options(const syntax::Arguments& arguments, const std::string& distance,
                    requests::Session& session, const support::Output& out) {
+    warn_of_other_language(arguments, session, out);
     const Json vectors = session.on_collection("get_collection")["config"]["params"]["vectors"];
     std::vector<std::pair<std::string, Json>> named = vectors.members();
     if (vectors["size"].number() != 0) named = {{"", vectors}};
