@@ -138,7 +138,8 @@ def test_files_that_cannot_be_read_name_their_cause():
         lines.write(pa.compress(b'{"id": 1, "v": [1]}\n' * 9, "zstd", asbytes=True)[:-2])
     np.savez("objects.npz", v=np.array([{}]))
     np.savez("times.npz", v=[[1.0]], t=np.array([1], "m8[ns]"))
-    for name, words, cause in [("t.parquet", [], "one of: v, w"), ("t.parquet", FIELDS, "column 'raw', row 1"),
+    for name, words, cause in [("t.parquet", [], "one of: v, w"),
+                               ("t.parquet", [*FIELDS, "--keep-column", "raw"], "column 'raw', row 1"),
                                ("u.parquet", FIELDS, "u.parquet: row 2: "), ("cut.parquet", FIELDS, "cut.parquet: "),
                                ("u.parquet", ["--vector-field", "V", "--create"], "fields are: id, v, w"),
                                ("cut.jsonl.zst", FIELDS, "cannot be read to its end"), ("objects.npz", [], "pickle"),

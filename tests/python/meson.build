@@ -4,7 +4,8 @@ upsert_memory = executable('upsert_memory', 'upsert_memory.c', dependencies: gra
   implicit_include_directories: false)
 # These need more packages than tests/requirements.txt has.
 extra_files = ['formats_test.py', 'pages_test.py', 'qdrant_test.py', 'questions_test.py', 'tables_test.py',
-  'tokens_test.py', 'awaited_test.py', 'scans_test.py', 'decimals_test.py', 'documents_test.py']
+  'tokens_test.py', 'awaited_test.py', 'scans_test.py', 'decimals_test.py', 'documents_test.py',
+  'conversions_test.py']
 # These take long.
 extra_files += ['datatypes_test.py', 'deleting_test.py', 'indexes_test.py', 'multi_index_test.py', 'recall_test.py']
 extra_files += ['undoing_test.py', 'batch_threads_test.py', 'bytes_test.py', 'real_queries_test.py']
@@ -21,7 +22,7 @@ foreach name : ['aio_test.py', 'arguments_test.py', 'batches_test.py', 'paging_t
                 'payloads_test.py', 'numbers_test.py', 'scans_test.py', 'undoing_test.py', 'decimals_test.py',
                 'json_test.py', 'batch_threads_test.py', 'bytes_test.py', 'real_queries_test.py',
                 'short_runs_test.py', 'lists_test.py', 'reopening_test.py', 'providers_test.py',
-                'documents_test.py']
+                'documents_test.py', 'conversions_test.py']
   test('python_' + name.split('_')[0], from_path, args: ['pytest', files(name)],
     env: {'GRAPE_PACKAGE': package_parent / 'grapedb', 'GRAPE_UPSERT_MEMORY': upsert_memory.full_path()},
     depends: [package_lib, package_module, package_program, package_files, upsert_memory],

@@ -6,12 +6,15 @@ The first line describes the table, and a line that begins with ? is a warning. 
 from __future__ import annotations
 
 import base64
+import glob
 import itertools
 import json
 import os
+import re
 import shutil
 import sys
 import tempfile
+import urllib.parse
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any, NamedTuple
 
@@ -22,16 +25,29 @@ from . import _native, _parquet
 from . import _requests as requests
 from . import _tables as tables
 from ._frames import need
+from ._workbooks import read_sheet
 from .errors import InvalidError
 
 _ROWS = 2048
+_NULL_PARTITION = "__HIVE_DEFAULT_PARTITION__"
 
 
 class _Table(NamedTuple):
-    #: For the first line: `rows`, `description`, and optionally `vector_field`, `id_field` and `distance`.
+    #: For the first line: `rows`, `description`, and optionally `vector_field`, `id_field`, `distance` and
+    #: `left_out`, the names of the columns that are not converted.
     head: dict[str, Any]
     #: Parts of the table: its rows without the vectors as JSON, and the vectors or None.
     parts: Iterator[tuple[list[bytes], Any]]
+
+
+class _Choice(NamedTuple):
+    """The options --keep-column and --drop-column. The program applies them; unwanted columns need no conversion."""
+
+    kept: list[str]
+    dropped: list[str]
+
+    def wants(self, name: str) -> bool:
+        return name in self.kept if self.kept else name not in self.dropped
 
 
 def _json(value: object) -> bytes:
@@ -49,16 +65,40 @@ def _vector_field(given: str, names: list[str], dense: list[str]) -> str:
     raise InvalidError(f"name the column with the vectors with --vector-field, one of: {', '.join(dense or names)}")
 
 
-def _arrow_table(kind: str, schema: Any, rows: int, batches: Iterator[Any], given: str,
+def _without_json(schema: Any, names: list[str], scan: Callable[[list[str]], Iterable[Any]]) -> list[str]:
+    """Returns the columns with bytes or durations. UUIDs and missing values of these types are no problem."""
+    doubtful = [each for each in names if re.search(r"binary(?!\[16\])|duration\[|_interval",
+                                                    str(schema.field(each).type))]
+    found: list[str] = []
+    for batch in scan(doubtful) if doubtful else ():
+        for name in (each for each in doubtful if each not in found):
+            try:
+                _native.arrow_lines(batch.select([name]).__arrow_c_stream__())
+            except InvalidError:
+                found.append(name)
+        if len(found) == len(doubtful):
+            break
+    return found
+
+
+def _arrow_table(kind: str, schema: Any, rows: int, batches: Iterator[Any], given: str, choice: _Choice,
                  scan: Callable[[list[str]], Iterable[Any]]) -> _Table:
     """`scan` reads all batches once more, with at least the named columns."""
-    huge = decimals.huge_columns(schema, scan)
+    huge, stored = decimals.huge_columns(schema, scan), schema.names
     batches = tables.with_labels(batches, schema, rows)
     schema = next(tables.with_labels([schema.empty_table()], schema, rows)).schema
     names = [each for each in schema.names if not each.startswith("__index_level_")]
     field = _vector_field(given, names, tables.columns_of(schema.empty_table())[2])
+    left_out = [each for each in names if each != field and not choice.wants(each)]
+    unusable = _without_json(schema, [each for each in stored if each in names
+                                      and each not in (field, *left_out, *choice.kept, *huge)], scan)
+    names = [each for each in names if each not in left_out + unusable]
+    huge = {name: each for name, each in huge.items() if name not in left_out}
 
     def parts() -> Iterator[tuple[list[bytes], Any]]:
+        for name in unusable:
+            _warn(f"the column {name!r} is left out, because JSON lacks its type {schema.field(name).type}; "
+                  "--drop-column does so without a warning")
         for name in sorted(huge):
             _warn(f"the column {name!r} has a number of more than 64 bits, so its whole numbers become text")
         for batch in (each.slice(first, _ROWS) for each in batches for first in range(0, len(each), _ROWS)):
@@ -69,20 +109,65 @@ def _arrow_table(kind: str, schema: Any, rows: int, batches: Iterator[Any], give
             yield b"".join(map(bytes, _native.arrow_lines(rest.__arrow_c_stream__()))).splitlines(), vectors
 
     columns = ", ".join(f"{each} ({schema.field(each).type})" for each in names)
-    return _Table({"rows": rows, "description": f"{kind}; columns: {columns}", "vector_field": field}, parts())
+    return _Table({"rows": rows, "description": f"{kind}; columns: {columns}", "vector_field": field,
+                   "left_out": left_out}, parts())
 
 
-def _open_parquet(path: str, field: str) -> _Table:
+def _int96_unit(path: str) -> str:
+    """Spark's timestamps have nanoseconds, but 64 bits of these reach only from 1677 to 2262."""
+    file = need("pyarrow.parquet").ParquetFile(path, coerce_int96_timestamp_unit="ms")
+    names = [each.path for each in file.schema if each.physical_type == "INT96"]
+
+    def is_far(array: Any) -> bool:
+        kind = need("pyarrow").types
+        if kind.is_timestamp(array.type):
+            return bool(np.any(np.abs(array.drop_null().cast("int64").to_numpy()) >= 2**63 // 10**6))
+        if kind.is_struct(array.type):
+            return any(map(is_far, array.flatten()))
+        return hasattr(array, "values") and is_far(array.values)
+
+    batches = file.iter_batches(columns=names) if names else []
+    return "us" if any(is_far(column) for batch in batches for column in batch.columns) else "ns"
+
+
+def _partitions(path: str) -> dict[str, Any]:
+    """Returns the columns in the folders above a file, such as lang=en/year=2024, as scalars of pyarrow."""
+    found: dict[str, Any] = {}
+    folder = os.path.dirname(path)
+    while match := re.fullmatch(r"([^=]+)=(.*)", os.path.basename(folder)):
+        folder = os.path.dirname(folder)
+        # A column is numbers only if it is in all partitions, also in those below other folders.
+        pattern = re.sub(r"=[^/\\]*", "=*", glob.escape(os.path.join(folder, match[0])))
+        values = {each.rpartition("=")[2] for each in glob.glob(pattern)} - {_NULL_PARTITION}
+        is_number = all(re.fullmatch(r"0|-?[1-9]\d{0,17}", each) for each in values)
+        value = None if match[2] == _NULL_PARTITION else (int if is_number else urllib.parse.unquote)(match[2])
+        scalar = need("pyarrow").scalar(value, "int64" if is_number else "string")
+        found = {urllib.parse.unquote(match[1]): scalar} | found
+    return found
+
+
+def _open_parquet(path: str, field: str, choice: _Choice) -> _Table:
     file = need("pyarrow.parquet").ParquetFile(path, buffer_size=1 << 20, pre_buffer=False,
-                                               page_checksum_verification=True)
+                                               page_checksum_verification=True,
+                                               coerce_int96_timestamp_unit=_int96_unit(path))
     if (lines := _parquet.exported_lines(file)) is not None:
+        if choice.kept or choice.dropped:
+            raise InvalidError("is an export, whose columns cannot be chosen")
         return _Table({"rows": file.metadata.num_rows, "description": "an export in Parquet"},
                       ((each, None) for each in lines))
-    return _arrow_table("Parquet", file.schema_arrow, file.metadata.num_rows, tables.parquet_batches(file), field,
-                        lambda names: file.iter_batches(columns=names))
+    added = {name: each for name, each in _partitions(path).items() if name not in file.schema_arrow.names}
+
+    def completed(batch: Any) -> Any:
+        for name, value in added.items():
+            batch = batch.append_column(name, need("pyarrow").repeat(value, len(batch)))
+        return batch
+
+    return _arrow_table("Parquet", completed(file.schema_arrow.empty_table()).schema, file.metadata.num_rows,
+                        map(completed, tables.parquet_batches(file)), field, choice,
+                        lambda names: file.iter_batches(_ROWS, columns=names))
 
 
-def _open_arrow(path: str, field: str, is_stream: bool) -> _Table:
+def _open_arrow(path: str, field: str, choice: _Choice, is_stream: bool) -> _Table:
     arrow = need("pyarrow")
 
     def batches() -> Iterator[Any]:
@@ -96,10 +181,10 @@ def _open_arrow(path: str, field: str, is_stream: bool) -> _Table:
         return itertools.islice(batches(), 1, None)
 
     found = batches()
-    return _arrow_table("Arrow", next(found), sum(map(len, scan())), found, field, scan)
+    return _arrow_table("Arrow", next(found), sum(map(len, scan())), found, field, choice, scan)
 
 
-def _array_table(kind: str, arrays: dict[str, Any], given: str) -> _Table:
+def _array_table(kind: str, arrays: dict[str, Any], given: str, choice: _Choice) -> _Table:
     """Arrays with as many rows as the vectors are the other columns."""
     dense = [name for name, each in arrays.items() if len(each.shape) == 2 and each.dtype.kind == "f"]
     dense = dense or [name for name, each in arrays.items() if len(each.shape) == 2 and each.dtype.kind in "iu"]
@@ -107,6 +192,8 @@ def _array_table(kind: str, arrays: dict[str, Any], given: str) -> _Table:
     if field != "\n" and len(getattr(arrays.get(field), "shape", ())) != 2:
         raise InvalidError(f"--vector-field: expected an array with two dimensions, one of: {', '.join(dense)}")
     rows = (arrays[field] if field in arrays else next(iter(arrays.values()))).shape[0]
+    unwanted = [name for name in arrays if name != field and not choice.wants(name)]
+    arrays = {name: each for name, each in arrays.items() if name not in unwanted}
     others = {name: each for name, each in arrays.items() if name != field and each.shape[:1] == (rows,)}
 
     def values(array: Any) -> list[Any]:
@@ -126,46 +213,29 @@ def _array_table(kind: str, arrays: dict[str, Any], given: str) -> _Table:
             yield lines, arrays[field][first:first + _ROWS] if field in arrays else None
 
     columns = ", ".join(f"{name} ({each.dtype})" for name, each in arrays.items() if name == field or name in others)
-    return _Table({"rows": rows, "description": f"{kind}; columns: {columns}", "vector_field": field}, parts())
+    return _Table({"rows": rows, "description": f"{kind}; columns: {columns}", "vector_field": field,
+                   "left_out": unwanted}, parts())
 
 
-def _open_hdf5(path: str, field: str) -> _Table:
+def _open_hdf5(path: str, field: str, choice: _Choice) -> _Table:
     h5py, arrays = need("h5py"), {}
     file = h5py.File(path, "r")
     file.visititems(lambda name, item: arrays.update({name: item} if isinstance(item, h5py.Dataset) else {}))
-    table = _array_table("HDF5", arrays, field)
+    table = _array_table("HDF5", arrays, field, choice)
     # The files of ann-benchmarks name their distance.
     table.head["distance"] = {"euclidean": "euclid", "angular": "cosine"}.get(str(file.attrs.get("distance")), "")
     return table
 
 
 def _open_workbook(path: str, field: str) -> _Table:
-    with open(path, "rb") as file:
-        book = need("openpyxl").load_workbook(file, data_only=True)
-        cells = itertools.chain(*need("openpyxl").load_workbook(file).worksheets[0].iter_rows())
-    blank = [each.coordinate for each in cells
-             if each.data_type == "f" and book.worksheets[0][each.coordinate].value is None]
-    rows = [row for row in book.worksheets[0].iter_rows(values_only=True) if any(each is not None for each in row)]
-    has_field = [field in [str(each).strip() for each in row] for row in rows[:8]]
-    filled = [sum(each is not None for each in row) for row in rows[:8]]
-    first = has_field.index(True) if any(has_field) else next((i for i, each in enumerate(filled) if each > 1), 0)
-    names = ["" if each is None else str(each).strip() for each in (rows[first] if rows else [])]
-    for i, name in enumerate(names):
-        values = [row[i] for row in rows[first + 1:]]
-        is_left_out = not name and values in ([None] * len(values), list(range(len(values))))
-        if not is_left_out and (not name or names.count(name) > 1):
-            raise InvalidError(f"column {i + 1} has no name, or that of another one")
+    names, rows, warnings = read_sheet(path, field)
 
     def parts() -> Iterator[tuple[list[bytes], Any]]:
-        if blank:
-            _warn(f"formulas without a saved result, such as that in {blank[0]}, become null; a spreadsheet program "
-                  "saves the results")
-        if first != 0 or len(book.worksheets) > 1:
-            _warn(f"only the sheet {book.worksheets[0].title!r} is read, from its header {', '.join(names)} on")
-        yield [_json({name: cell for name, cell in zip(names, row, strict=True) if name})
-               for row in rows[first + 1:]], None
+        for each in warnings:
+            _warn(each)
+        yield [_json({name: cell for name, cell in zip(names, row, strict=True) if name}) for row in rows], None
 
-    return _Table({"rows": len(rows[first + 1:]), "description": f"a workbook; columns: {', '.join(names)}",
+    return _Table({"rows": len(rows), "description": f"a workbook; columns: {', '.join(names)}",
                    "vector_field": _vector_field(field, names, [])}, parts())
 
 
@@ -194,41 +264,42 @@ def _open_chroma(path: str, name: str) -> _Table:
                    "id_field": "#id", "distance": {"l2": "euclid", "ip": "dot"}.get(space, space)}, parts())
 
 
-def _open(path: str, field: str, collection: str) -> _Table:
+def _open(path: str, field: str, collection: str, choice: _Choice) -> _Table:
     if os.path.isfile(os.path.join(path, "chroma.sqlite3")):
         return _open_chroma(path, collection)
     if os.path.isdir(path):
         folder, name = os.path.split(os.path.abspath(path))
         table = need("lancedb").connect(folder).open_table(name.removesuffix(".lance"))
         batches = iter(table.search().limit(None).to_batches(_ROWS))
-        return _arrow_table("a table of LanceDB", table.schema, table.count_rows(), batches, field,
+        return _arrow_table("a table of LanceDB", table.schema, table.count_rows(), batches, field, choice,
                             lambda _: table.search().limit(None).to_batches(_ROWS))
     with open(path, "rb") as file:
         start = file.read(8)
     if start.startswith(b"PAR1"):
-        return _open_parquet(path, field)
+        return _open_parquet(path, field, choice)
     if start.startswith((b"ARROW1", b"\xff\xff\xff\xff")):
-        return _open_arrow(path, field, not start.startswith(b"ARROW1"))
+        return _open_arrow(path, field, choice, not start.startswith(b"ARROW1"))
     if start.startswith(b"PK") and path.lower().endswith(".xlsx"):
         return _open_workbook(path, field)
     if start.startswith(b"PK"):
         with np.load(path, allow_pickle=False) as arrays:
-            return _array_table("NumPy arrays", dict(arrays), field)
+            return _array_table("NumPy arrays", dict(arrays), field, choice)
     if start.startswith(b"\x89HDF"):
-        return _open_hdf5(path, field)
+        return _open_hdf5(path, field, choice)
     if start.startswith(b"version "):
         raise InvalidError("is only a pointer of Git LFS; download the file itself, for example with `git lfs pull`")
     raise InvalidError("is not Parquet, Arrow, .npz, HDF5 or .xlsx; decompress it if it is compressed")
 
 
-def write_table(path: str, field: str, collection: str) -> None:
+def write_table(path: str, field: str, collection: str, choice: str) -> None:
+    """`choice` is a _Choice as JSON."""
     out = sys.stdout.buffer
     with tempfile.TemporaryDirectory() as folder:
         if path == "-":
             path = os.path.join(folder, "stdin")
             with open(path, "wb") as copy:
                 shutil.copyfileobj(sys.stdin.buffer, copy)
-        table = _open(path, field, collection)
+        table = _open(path, field, collection, _Choice(*json.loads(choice)))
         out.write(json.dumps(table.head).encode() + b"\n")
         start = b"{" + _json(table.head.get("vector_field")) + b':{"float32":"'
         for lines, vectors in table.parts:

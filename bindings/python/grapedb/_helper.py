@@ -1,6 +1,6 @@
 """The tasks for which the program `grape` needs Python packages: python -m grapedb._helper TASK ARGUMENT...
 
-    table PATH VECTOR_FIELD COLLECTION   writes a table as JSON lines; see _convert.py
+    table PATH FIELD COLLECTION CHOICE   writes a table as JSON lines; see _convert.py
     parquet PATH                         writes the export on stdin as Parquet, and prints nothing unless it fails
     unpack zstd|xz|bzip2                 decompresses stdin
     embed MODEL query|passage            reads a JSON array of texts, and writes an array of their vectors

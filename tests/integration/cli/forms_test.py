@@ -215,3 +215,47 @@ def payloads_have_the_same_forms(folder):
 def a_hint_shows_the_quotes_of_a_key(folder):
     imported(folder, "a.csv", "id,author.name,v\n1,Ann,[1]\n")
     grape(folder, "count", "db", "c", "--where", "author.name = Ann", text='did you mean "author.name"')
+
+
+def words_for_missing_numbers_become_null(folder):
+    text = "id,v,n,land,none\n1,[1],2.5,DE,NA\n2,[1],NA,NA,NA\n3,[1],NaN,NO,NA\n"
+    points, warnings = imported(folder, "a.csv", text)
+    assert [[payload[name] for name in ("n", "land", "none")] for _, payload, _ in points] == [
+        [2.5, "DE", "NA"], [None, "NA", "NA"], [None, "NO", "NA"]]
+    assert 'line 3: NA in "n" becomes null' in warnings and "land" not in warnings
+    assert imported(folder, "a.csv", text, "--type", "n=text")[0][1][1]["n"] == "NA"
+    points, warnings = imported(folder, "a.csv", text.replace("NaN", "#N/A"), "--type", "n=number")
+    assert [payload["n"] for _, payload, _ in points] == [2.5, None, None] and not warnings
+
+
+def a_text_with_only_numbers_is_a_matrix(folder):
+    print("seed", SEED)
+    pick = random.Random(SEED)
+    vectors = [[pick.randrange(-999, 999) / 64 for _ in range(3)] for _ in range(20)]
+    labels = write(folder, "labels.tsv", "word\tn\n" + "".join(f"w{i}\t{i}\n" for i in range(20)))
+    for name, delimiter, form, end in [("a.txt", " ", "%.18e", "\n"), ("a.tsv", "\t", "%r", "\t\r\n"),
+                                       ("a.csv", ", ", "%f", "\n\n"), ("b.txt", " ", "%12.6f", "\n")]:
+        text = "# a comment\n" + "".join(delimiter.join(form % each for each in row) + end for row in vectors)
+        points = imported(folder, name, text, "--payloads", labels, fields=["--distance", "dot"])[0]
+        assert points == [(i, {"word": f"w{i}", "n": i}, row) for i, row in enumerate(vectors)], name
+    for text, code, message in [("1,2\n3\n", 4, "line 2: has 1 numbers"), ("1,2\n3,nan\n", 4, "line 2: 'nan'"),
+                                ("0,1\n0.5,2\n", 2, "looks like a header"), ("0,5;0,25\n", 2, "--vector-field"),
+                                ("1,0.5\n2,0.5\n7,0.5\n", 2, "looks like ids")]:
+        grape(folder, "import", "db", "new", write(folder, "a.csv", text), "--create", code=code, text=message)
+
+
+def columns_are_kept_or_dropped(folder):
+    wanted = [(point, {"city": payload["city"]}, vector) for point, payload, vector in POINTS]
+    for name, content in {"a.csv": as_csv(), "a.json": json.dumps(OBJECTS)}.items():
+        for words in (["--keep-column", "city"], ["--drop-column", "price"]):
+            assert imported(folder, name, content, *words) == (wanted, "")
+    assert "no object has the field 'prize'" in imported(folder, "a.json", content, "--drop-column", "prize")[1]
+    grape(folder, "import", "db", "new", "a.csv", *FIELDS, "--create", "--drop-column", "prize", code=4,
+          text="there is no column 'prize'; did you mean price?")
+    grape(folder, "import", "db", "c", "a.json", "--drop-column", "payload", code=2, text="need --vector-field")
+
+
+def an_unused_column_of_ids_gets_a_warning(folder):
+    points, warnings = imported(folder, "a.csv", as_csv(), fields=["--vector-field", "v"])
+    assert [point for point, _, _ in points] == [0, 1] and "--id-field id" in warnings
+    assert not imported(folder, "a.csv", as_csv(), fields=["--vector-field", "v", "--first-id", 0])[1]

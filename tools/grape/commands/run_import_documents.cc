@@ -356,9 +356,9 @@ void prepare(const syntax::Arguments& arguments, requests::Session& session,
 }
 
 void check_document_options(const syntax::Arguments& arguments) {
-    for (const char* name :
-         {"payloads", "first-id", "append", "replace", "id-field", "vector-field", "text-field",
-          "delimiter", "no-quotes", "columns", "type", "skip", "limit", "format"}) {
+    for (const char* name : {"payloads", "first-id", "append", "replace", "id-field",
+                             "vector-field", "text-field", "delimiter", "no-quotes", "columns",
+                             "type", "skip", "limit", "format", "keep-column", "drop-column"}) {
         if (arguments.has(name))
             throw arguments.wrong(cat("--", name, ": not allowed with documents"));
     }
@@ -373,11 +373,10 @@ void check_document_options(const syntax::Arguments& arguments) {
 bool imports_documents(const syntax::Arguments& arguments) {
     const std::string first = arguments.list("FILE").front();
     if (arguments.has("embedder") && first != "-" && !transfer::is_other_database(first)) {
-        if (transfer::is_folder(first)) return true;
-        const bool is_table =
-            arguments.has("text-field") || arguments.has("format") ||
-            (input::format_named(input::format_name(first)) && !documents::kind_of(first));
-        if (!is_table) return true;
+        const bool has_table_name = input::format_named(input::format_name(first)) &&
+                                    !documents::kind_of(first) && !transfer::is_folder(first);
+        if (!has_table_name && !arguments.has("text-field") && !arguments.has("format"))
+            return true;
     }
     for (const char* name : kOnlyForDocuments) {
         if (arguments.has(name))

@@ -31,6 +31,12 @@ std::optional<std::string> number_json(std::string_view text) {
     return out;
 }
 
+// As R, NumPy, spreadsheets, SQL and Python write it.
+bool is_missing_value(std::string_view text) {
+    constexpr std::string_view kWords[] = {"na", "nan", "n/a", "#n/a", "<na>", "null", "none"};
+    return text.size() <= 4 && std::ranges::count(kWords, support::lowered(text)) != 0;
+}
+
 // Such as 1.250 or 12.345.678, with `mark` between the thousands.
 bool is_grouped(std::string_view text, char mark) {
     const std::vector<std::string> groups =
@@ -182,6 +188,9 @@ std::optional<std::string> json_of(std::string_view text, CellType type) {
     if (type == CellType::text) return support::quote(text);
     const std::string_view core = trimmed(text);
     if (core.empty()) return "null";
+    const bool is_scalar =
+        type == CellType::number || type == CellType::decimal_comma || type == CellType::boolean;
+    if (is_scalar && is_missing_value(core)) return "null";
     if (type == CellType::number) return number_json(core);
     if (type == CellType::decimal_comma) return comma_number_json(core);
     if (type == CellType::id) return id_json(text);
@@ -218,8 +227,9 @@ void ColumnGuess::add_number(std::string_view cell, uint64_t line) {
 void ColumnGuess::add(std::string_view cell, uint64_t line) {
     constexpr size_t kWordBytesMax = 400;
     if (cell.empty()) return;
-    ++all_;
     const std::string_view core = trimmed(cell);
+    if (core == "NA" || core == "NaN" || core == "nan") return missing_.add(core, line);
+    ++all_;
     const support::Json value = support::Json::or_null(core);
     const bool is_number =
         value.raw().find_first_of("-0123456789") == 0 && base::parse_json(core).ok();
@@ -250,7 +260,7 @@ bool ColumnGuess::are_amounts() const {
 }
 
 CellType ColumnGuess::type(char delimiter) const {
-    if (all_ == 0) return CellType::empty;
+    if (all_ == 0) return missing_.count == 0 ? CellType::empty : CellType::text;
     if (booleans_ == all_) return CellType::boolean;
     if (numbers_ == all_)
         return altered_.count == 0 || are_amounts() ? CellType::number : CellType::text;
@@ -260,6 +270,14 @@ CellType ColumnGuess::type(char delimiter) const {
 }
 
 std::string ColumnGuess::warning(std::string_view name, char delimiter) const {
+    if (all_ == 0) return "";
+    std::string out = type_warning(name, delimiter);
+    if (missing_.count == 0 || type(delimiter) == CellType::text) return out;
+    return cat(out, out.empty() ? "" : "; ", "line ", missing_.line, ": ", missing_.first, " in ",
+               support::quote(name), " becomes null; --type '", name, "=text' keeps it");
+}
+
+std::string ColumnGuess::type_warning(std::string_view name, char delimiter) const {
     const std::string column = support::quote(name), option = cat("--type '", name, '=');
     const CellType chosen = type(delimiter);
     if (chosen == CellType::empty || chosen == CellType::boolean) return "";

@@ -43,6 +43,7 @@ class ColumnGuess {
 
     void add_number(std::string_view cell, uint64_t line);
     bool are_amounts() const;
+    std::string type_warning(std::string_view name, char delimiter) const;
 
     uint64_t all_ = 0, numbers_ = 0, booleans_ = 0, letters_ = 0, objects_ = 0;
     uint64_t with_cents_ = 0, with_point_ = 0, with_groups_ = 0, with_comma_ = 0;
@@ -50,6 +51,7 @@ class ColumnGuess {
     bool has_several_wholes_ = false;
     bool has_lossy_ = false;  // a number would lose digits
     std::string first_whole_;
+    Cells missing_;  // NA and NaN, which `all_` does not count
     Cells others_;   // that are not numbers
     Cells altered_;  // numbers that would not be printed like this
     Cells commas_;   // numbers whose comma cannot be between thousands

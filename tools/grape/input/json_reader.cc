@@ -32,14 +32,22 @@ std::string without_nan(std::string_view text) {
     return out;
 }
 
+// Tells the helper which columns it need not convert.
+std::string choice_json(const ReadOptions& options) {
+    std::vector<std::string> kept = options.kept;
+    if (!kept.empty()) kept.insert(kept.end(), {options.id_field, options.text_field});
+    return support::cat("[[", support::join(kept, ",", support::quote), "],[",
+                        support::join(options.dropped, ",", support::quote), "]]");
+}
+
 // The first line describes the table. A line that begins with ! is an error, or with ? a warning.
 class TableReader final : public JsonReader {
   public:
     TableReader(const std::string& path, const ReadOptions& options)
-        : JsonReader(
-              path, options.types,
-              support::python_words(support::cat(path, ": this format"),
-                                    {"table", path, options.vector_field, options.collection})) {
+        : JsonReader(path, options.types,
+                     support::python_words(support::cat(path, ": this format"),
+                                           {"table", path, options.vector_field, options.collection,
+                                            choice_json(options)})) {
         std::string_view line;
         if (!next_line(line)) throw file().wrong("cannot be read");
         head_ = line;
@@ -59,7 +67,10 @@ class TableReader final : public JsonReader {
         const auto text = [this](std::string_view name) {
             return head(name).is(base::JsonKind::string) ? head(name).text() : "";
         };
-        return {text("vector_field"), text("id_field"), text("distance")};
+        Defaults out{text("vector_field"), text("id_field"), text("distance")};
+        for (const support::Json& each : head("left_out").elements())
+            out.left_out.push_back(each.text());
+        return out;
     }
     std::vector<std::string> warnings() const override {
         std::vector<std::string> out = JsonReader::warnings();

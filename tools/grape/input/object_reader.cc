@@ -1,6 +1,7 @@
 #include "tools/grape/input/object_reader.h"
 
 #include "core/base/utf8.h"
+#include "tools/grape/input/column_choice.h"
 #include "tools/grape/input/csv_reader.h"
 #include "tools/grape/input/json_reader.h"
 #include "tools/grape/support/json.h"
@@ -84,9 +85,11 @@ std::optional<uint64_t> element_in(std::string_view vector_field, std::string_vi
 
 std::unique_ptr<ObjectReader> open_objects(const std::string& path, FileFormat format,
                                            const ReadOptions& options) {
-    if (format == FileFormat::csv) return std::make_unique<CsvReader>(path, options);
-    if (format == FileFormat::table) return open_table(path, options);
-    return std::make_unique<JsonReader>(path, options.types);
+    if (format == FileFormat::csv)
+        return with_chosen_columns(std::make_unique<CsvReader>(path, options), options, true);
+    if (format == FileFormat::table)
+        return with_chosen_columns(open_table(path, options), options, true);
+    return with_chosen_columns(std::make_unique<JsonReader>(path, options.types), options, false);
 }
 
 }  // namespace grape::cli::input

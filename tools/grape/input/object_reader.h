@@ -21,6 +21,7 @@ class ObjectReader {
     // What a file says about itself. Empty: nothing.
     struct Defaults {
         std::string vector_field, id_field, distance;
+        std::vector<std::string> left_out = {};  // columns that the objects lack
     };
 
     virtual ~ObjectReader() = default;
@@ -57,9 +58,10 @@ struct ReadOptions {
     std::vector<std::string> columns;  // of CSV without a header
     bool has_quotes = true;
     CellTypes types;
-    std::string id_field, vector_field;
-    std::string collection;        // to read from a directory of another database
-    std::optional<uint64_t> rows;  // that the file should have
+    std::string id_field, vector_field, text_field;
+    std::vector<std::string> kept, dropped;  // columns; at most one list is not empty
+    std::string collection;                  // to read from a directory of another database
+    std::optional<uint64_t> rows;            // that the file should have
 };
 
 // A vector field such as `dim_*` names one column for each element. Returns the number that takes

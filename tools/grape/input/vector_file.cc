@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <new>
 
+#include "tools/grape/input/number_rows.h"
 #include "tools/grape/input/text_file.h"
 #include "tools/grape/support/text.h"
 
@@ -39,6 +40,9 @@ VectorFile::VectorFile(const std::string& path, FileFormat format) : file_(open_
         throw file_.wrong("expected a vector file (.npy, .fvecs, .bvecs or .fbin)");
     }
 }
+
+VectorFile::VectorFile(const std::string& path)
+    : file_(open_number_rows(path)), layout_(read_bin_header(file_, FileFormat::fbin)) {}
 
 void VectorFile::open_vecs(const NpyElement& element) {
     if (file_.size_bytes() == 0) throw file_.wrong("is empty");

@@ -1,7 +1,8 @@
 // Reads files of vectors: .npy (NumPy, two dimensions), .fvecs and .bvecs (each row is its length
 // as a 32-bit number, followed by its elements), and .fbin, .u8bin and .i8bin (the numbers of rows
-// and dimensions with 32 bits each, then all elements), also compressed. Files are read, not
-// mapped, so that a file truncated meanwhile causes an error instead of a crash. Not thread-safe.
+// and dimensions with 32 bits each, then all elements), and texts with only numbers, also
+// compressed. Files are read, not mapped, so that a file truncated meanwhile causes an error
+// instead of a crash. Not thread-safe.
 //
 // Invariants: all rows have the same type and length. Any other file content throws a Failure that
 // names the file, the row and the problem.
@@ -48,6 +49,8 @@ Layout read_bin_header(const InputFile& file, FileFormat format);
 class VectorFile {
   public:
     VectorFile(const std::string& path, FileFormat format);
+    // Reads a text with only numbers; see number_rows.h.
+    explicit VectorFile(const std::string& path);
 
     const std::string& path() const { return file_.path(); }
     uint64_t rows() const { return layout_.rows; }

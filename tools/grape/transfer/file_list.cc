@@ -1,5 +1,6 @@
 #include "tools/grape/transfer/file_list.h"
 
+#include <algorithm>
 #include <cerrno>
 
 #include "core/base/system/command/owned_handle.h"
@@ -18,6 +19,43 @@ input::FileFormat format_of(const std::string& path, const syntax::Arguments& ar
     return input::file_format(path, arguments.text("format"));
 }
 
+// Returns false if the folder has other files. Programs begin the names of their notes with _ or a
+// dot. Delta Lake and Hudi also keep files of earlier versions, which only their logs tell apart.
+bool add_parquet_files(const std::string& folder, size_t depth, std::vector<std::string>& out) {
+    constexpr size_t kDepthMax = 16;
+    std::vector<std::string> names;
+    if (const int error = base::system::list({base::system::kNoHandle, folder.c_str()}, names))
+        throw support::system_failure("cannot read", folder, error);
+    std::ranges::sort(names);
+    for (const std::string& name : names) {
+        if (name == "_delta_log" || name == ".hoodie") return false;
+        const bool is_partition = name.find('=') != name.npos;
+        if (name.starts_with('.') || (name.starts_with('_') && !is_partition)) continue;
+        const std::string path = support::cat(folder, folder.ends_with('/') ? "" : "/", name);
+        if (is_folder(path)) {
+            if (!is_partition || depth == kDepthMax || !add_parquet_files(path, depth + 1, out))
+                return false;
+        } else if (name.ends_with(".parquet") || name.ends_with(".pq")) {
+            out.push_back(path);
+        } else {
+            return false;
+        }
+    }
+    return true;
+}
+
+// Replaces a folder of Parquet files by these files.
+std::vector<std::string> input_paths(const syntax::Arguments& arguments) {
+    std::vector<std::string> out;
+    for (const std::string& path : arguments.list("FILE")) {
+        std::vector<std::string> files;
+        if (path == "-" || !is_folder(path) || !add_parquet_files(path, 0, files) || files.empty())
+            files = {path};
+        out.insert(out.end(), files.begin(), files.end());
+    }
+    return out;
+}
+
 }  // namespace
 
 bool is_folder(const std::string& path) {
@@ -34,7 +72,7 @@ bool is_other_database(const std::string& path) {
 
 FileList::FileList(const syntax::Arguments& arguments)
     : arguments_(arguments),
-      paths_(arguments.list("FILE")),
+      paths_(input_paths(arguments)),
       rows_{arguments.number("skip").value_or(0), arguments.number("limit").value_or(UINT64_MAX)} {
     if (paths_.size() > 1 && arguments.has("payloads"))
         throw arguments.wrong("--payloads: only for one FILE");
@@ -56,22 +94,30 @@ FileList::FileList(const syntax::Arguments& arguments)
 void FileList::open_next() {
     const std::string& path = paths_[opened_++];
     const input::FileFormat format = format_of(path, arguments_);
+    const bool has_field = arguments_.has("vector-field") || arguments_.has("text-field");
+    if (arguments_.has_one_of({"keep-column", "drop-column"}) && !has_field &&
+        !arguments_.has("payloads") && format != input::FileFormat::table) {
+        throw arguments_.wrong(
+            "--keep-column and --drop-column: need --vector-field, --text-field or --payloads");
+    }
+    if (format == input::FileFormat::csv && !has_field) {
+        if (arguments_.has("columns"))
+            throw arguments_.wrong(
+                "--columns: --vector-field must name the column with the vectors");
+        source_ = make_column_source(std::make_unique<input::VectorFile>(path), arguments_, rows_);
+        return;
+    }
     if (input::has_only_vectors(format)) {
         source_ = make_column_source(std::make_unique<input::VectorFile>(path, format), arguments_,
                                      rows_);
         return;
     }
-    if (format == input::FileFormat::csv && !arguments_.has("vector-field") &&
-        !arguments_.has("text-field")) {
-        throw arguments_.wrong(
-            "CSV: --vector-field must name the column with the vectors; if they are in another "
-            "file, import that file and name the CSV file with --payloads");
-    }
     if (format != input::FileFormat::table && arguments_.has("payloads"))
         throw arguments_.wrong(
             "--payloads: only for vector files; JSON lines contain their own payloads");
-    source_ = make_line_source(input::open_objects(path, format, read_options(arguments_, format)),
-                               arguments_, rows_);
+    input::ReadOptions options = read_options(arguments_, format);
+    if (arguments_.has("payloads")) options.kept = options.dropped = {};  // they are for that file
+    source_ = make_line_source(input::open_objects(path, format, options), arguments_, rows_);
 }
 
 bool FileList::advance(uint64_t points) {

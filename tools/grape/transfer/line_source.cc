@@ -24,6 +24,8 @@ class LineSource final : public PointSource {
         if (header_) peeked_.pop_front();
         next_id_ =
             first_id(arguments, maker_.takes_points() || !lines_->defaults().id_field.empty());
+        leaves_ids_ = next_id_ && !arguments.has_one_of({"first-id", "append", "replace"}) &&
+                      peek(0) && support::Json::or_null(peeked_.front().text).find("id");
         for (std::string_view line; skipped_ < rows.skip && next_line(line); ++skipped_)
             count_point();
     }
@@ -67,6 +69,10 @@ class LineSource final : public PointSource {
     std::vector<std::string> warnings() const override {
         std::vector<std::string> out = lines_->warnings();
         if (payloads_) std::ranges::copy(payloads_->warnings(), std::back_inserter(out));
+        if (leaves_ids_)
+            out.emplace_back(
+                "the points are numbered from 0, and \"id\" is only a payload field; "
+                "--id-field id takes the ids from it");
         return out;
     }
     std::string description() const override {
@@ -165,7 +171,7 @@ class LineSource final : public PointSource {
 
     std::unique_ptr<input::ObjectReader> lines_, payloads_;
     PointMaker maker_;
-    bool has_ids_left_ = true;
+    bool has_ids_left_ = true, leaves_ids_ = false;
     uint64_t left_ = 0;
     uint64_t points_ = 0;  // read so far
     std::optional<ExportHeader> header_;

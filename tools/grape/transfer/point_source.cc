@@ -47,6 +47,9 @@ input::ReadOptions read_options(const syntax::Arguments& arguments, input::FileF
     input::ReadOptions options;
     options.id_field = arguments.text("id-field");
     options.vector_field = arguments.text("vector-field");
+    options.text_field = arguments.text("text-field");
+    options.kept = arguments.list("keep-column");
+    options.dropped = arguments.list("drop-column");
     options.has_quotes = !arguments.has("no-quotes");
     options.collection = arguments.text("COLLECTION");
     if (arguments.has("text-field") && format == input::FileFormat::csv)
