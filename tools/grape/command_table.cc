@@ -84,6 +84,10 @@ const std::vector<const char*> kImportText = {
     "an error. The command of the Python package also takes a directory of Qdrant's local "
     "mode."};
 
+Option repeated_option(const char* name, const char* shown, const char* help) {
+    return {.name = name, .help = help, .value = Value::text, .shown = shown, .repeated = true};
+}
+
 const std::vector<Option> kImportOptions = {
     text_option("from-qdrant", "URL", "copy from the REST API of a Qdrant server"),
     text_option("into", "NAME", "with --from-qdrant: another name for COLLECTION"),
@@ -114,37 +118,24 @@ const std::vector<Option> kImportOptions = {
                 "computes the vectors of texts, as for `grape search`; `local` is a ready model"),
     text_option("language", "NAME",
                 "with --embedder: the stop words and stems of a new collection's text index"),
-    {.name = "include",
-     .help = "import only the files of a folder that match, whatever their ending; can be repeated",
-     .value = Value::text,
-     .shown = "PATTERN",
-     .repeated = true},
-    {.name = "exclude",
-     .help = "leave out the files of a folder that match, as in .gitignore; can be repeated",
-     .value = Value::text,
-     .shown = "PATTERN",
-     .repeated = true},
+    repeated_option(
+        "include", "PATTERN",
+        "import only the files of a folder that match, whatever their ending; can be repeated"),
+    repeated_option(
+        "exclude", "PATTERN",
+        "leave out the files of a folder that match, as in .gitignore; can be repeated"),
     {.name = "no-ignore", .help = "also import the files in .gitignore, and installed packages"},
     text_option("encoding", "NAME",
                 "encoding of the documents that are not Unicode; by default it is detected"),
     number_option("max-size", "skip documents with more than N MB of text; the default is 20"),
-    {.name = "type",
-     .help = "the type of a column: text, number, bool, json or decimal-comma; can be repeated",
-     .value = Value::text,
-     .shown = "NAME=TYPE",
-     .repeated = true},
+    repeated_option(
+        "type", "NAME=TYPE",
+        "the type of a column: text, number, bool, json or decimal-comma; can be repeated"),
     text_option("columns", "NAMES",
                 "names of the columns of a CSV file without a header, with commas between them"),
-    {.name = "keep-column",
-     .help = "import only this column, besides the id and the vector; can be repeated",
-     .value = Value::text,
-     .shown = "NAME",
-     .repeated = true},
-    {.name = "drop-column",
-     .help = "leave out this column or field; can be repeated",
-     .value = Value::text,
-     .shown = "NAME",
-     .repeated = true},
+    repeated_option("keep-column", "NAME",
+                    "import only this column, besides the id and the vector; can be repeated"),
+    repeated_option("drop-column", "NAME", "leave out this column or field; can be repeated"),
     {.name = "dry-run", .help = "only show how the files would be read"},
     text_option("delimiter", "C",
                 "character between the columns of a CSV file, or tab; by default it is detected"),
