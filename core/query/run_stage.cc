@@ -6,6 +6,7 @@
 #include <random>
 
 #include "core/index/sparse/segment_indexes.h"
+#include "core/query/answers.h"
 #include "core/query/diversity.h"
 #include "core/query/example_search.h"
 #include "core/query/field_order.h"
@@ -111,6 +112,7 @@ class Runner {
         return fused(fuse_scores(inputs_, source_.shard, order.weights));
     }
     Result<StageResult> operator()(const ByFunction& order) const;
+    Result<StageResult> operator()(const ByAnswer& order) const;
 
   private:
     // Applies the threshold and the limit to the combined rankings of the inputs.
@@ -286,6 +288,7 @@ Result<StageResult> Runner::operator()(const ByText& order) const {
     text.filter = candidates_ == nullptr ? stage_.filter : nullptr;
     text.rows = candidates_;
     text.words = order.words;
+    text.is_question = order.is_question;
     GRAPE_ASSIGN(std::vector<Hit> hits, rank_text(source_.shard, text));
     const float bound = stage_.score_threshold.value_or(-kInfinity);
     std::erase_if(hits, [bound](const Hit& hit) { return hit.score <= bound; });
@@ -337,6 +340,18 @@ std::vector<uint32_t> rows_of(std::span<const Ranking> rankings) {
     return rows;
 }
 
+Result<StageResult> Runner::operator()(const ByAnswer& order) const {
+    GRAPE_DCHECK(inputs_.size() == 2);
+    const Stage& by_meaning = stage_.inputs[0];
+    const std::vector<uint32_t> rows = rows_of(inputs_.subspan(1));
+    Ranking rescored;
+    if (!rows.empty()) {
+        GRAPE_ASSIGN(rescored, Runner(source_, by_meaning, &rows)
+                                   .nearest(std::get<ByDistance>(by_meaning.order), rows.size()));
+    }
+    return fused(rank_answers({inputs_[0], inputs_[1], rescored}, order.weight, source_.shard));
+}
+
 std::string_view method_of(const StageSource& source, const Stage& stage) {
     const auto* order = std::get_if<ByDistance>(&stage.order);
     if (order != nullptr) {
@@ -353,8 +368,8 @@ std::string_view method_of(const StageSource& source, const Stage& stage) {
         if (ExampleSearch(space, stage, *examples, stage.limit).uses_index())
             return "examples_by_index";
     }
-    constexpr std::string_view kNames[] = {"ids",  "",    "examples", "diversity", "order",
-                                           "text", "rrf", "dbsf",     "formula",   "sample"};
+    constexpr std::string_view kNames[] = {"ids", "",     "examples", "diversity", "order", "text",
+                                           "rrf", "dbsf", "formula",  "sample",    "ask"};
     static_assert(std::size(kNames) == std::variant_size_v<decltype(Stage::order)>);
     return kNames[stage.order.index()];
 }

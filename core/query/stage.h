@@ -51,6 +51,11 @@ struct ByText {
     std::string text;
     double k = 1.2, b = 0.75;
     const index::text::WordCounts* words = nullptr;
+    bool is_question = false;
+};
+// Combines two inputs, the first ByDistance and the second ByText (answers.h).
+struct ByAnswer {
+    float weight = 1;
 };
 struct ByRank {
     uint32_t k = 2;
@@ -71,7 +76,7 @@ struct AtRandom {
 
 struct Stage {
     std::variant<ById, ByDistance, ByExamples, ByDiversity, ByField, ByText, ByRank, ByScaledScore,
-                 ByFunction, AtRandom>
+                 ByFunction, AtRandom, ByAnswer>
         order;
     std::vector<Stage> inputs;
     uint64_t limit = 10;

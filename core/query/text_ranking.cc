@@ -8,8 +8,10 @@
 #include <bitset>
 #include <numeric>
 
+#include "core/base/check.h"
 #include "core/base/math/functions.h"
 #include "core/index/field/field_segment.h"
+#include "core/index/text/question_words.h"
 #include "core/query/posting_ranking.h"
 
 namespace grape::query {
@@ -24,9 +26,37 @@ using index::field::RowBitset;
 using index::field::TokenWeight;
 using index::field::VersionInterval;
 using index::text::WordCounts;
+using index::text::WordRole;
 
 // Looking up a posting takes about as long as reading this many postings in sequence.
 constexpr uint64_t kPostingsPerLookup = 32;
+
+// The rarity of a term that `with` of `all` documents contain.
+double rarity_of(uint64_t all, uint64_t with) {
+    const auto count = static_cast<double>(with);
+    return base::math::log1p((static_cast<double>(all) - count + 0.5) / (count + 0.5));
+}
+
+// In a small collection, or one without questions, "how" can be as rare as a name, so the roles of
+// words correct their rarities (docs/design/0031).
+void weigh_question(std::span<const WordRole> roles, const WordCounts& words,
+                    std::span<double> rarities) {
+    constexpr double kCommonMax = 1.5, kAllCommonMax = 2, kOfUniqueName = 6;
+    GRAPE_DCHECK(roles.size() == rarities.size());
+    const auto common = static_cast<double>(std::ranges::count(roles, WordRole::common));
+    double present = 0, missing_names = 0;
+    for (size_t i = 0; i < roles.size(); ++i) {
+        double& rarity = rarities[i];
+        if (roles[i] == WordRole::common)
+            rarity = std::min({rarity, kCommonMax, kAllCommonMax / common});
+        if (roles[i] == WordRole::name) rarity *= 1 + kOfUniqueName / rarity_of(words.documents, 1);
+        if (words.by_term[i] != 0) present += rarity;
+        if (words.by_term[i] == 0 && roles[i] == WordRole::name) missing_names += rarity;
+    }
+    // The question is probably about something else, such as another code with the same prefix.
+    if (present == 0 || missing_names == 0) return;
+    for (double& each : rarities) each *= present / (present + missing_names);
+}
 
 class TextRanking {
   public:
@@ -74,6 +104,7 @@ class TextRanking {
     const TextQuery& query_;
     const FieldIndex& field_;
     std::vector<Term> terms_;
+    std::vector<WordRole> roles_;  // of the terms of a question
     index::field::TextTotals totals_;
     std::vector<Segment> segments_;
     std::vector<Document> documents_;
@@ -89,6 +120,8 @@ void TextRanking::read_terms() {
     std::vector<std::string> tokens = field_.type.tokenizer->query(query_.text);
     std::sort(tokens.begin(), tokens.end());
     tokens.erase(std::unique(tokens.begin(), tokens.end()), tokens.end());
+    if (query_.is_question)
+        roles_ = index::text::roles_in_question(query_.text, *field_.type.tokenizer, tokens);
     for (std::string& token : tokens) {
         hashes_.set(index::field::token_hash(token) % hashes_.size());
         terms_.push_back({std::move(token)});
@@ -177,12 +210,12 @@ void TextRanking::add_document(uint32_t row, uint64_t tokens) {
 }
 
 void TextRanking::set_weights(const WordCounts& words) {
-    const auto all = static_cast<double>(words.documents);
-    for (size_t i = 0; i < terms_.size(); ++i) {
-        const auto with = static_cast<double>(words.by_term[i]);
-        const double rarity = base::math::log1p((all - with + 0.5) / (with + 0.5));
-        terms_[i].weight = static_cast<float>(rarity * (query_.k + 1));
-    }
+    std::vector<double> rarities;
+    rarities.reserve(terms_.size());
+    for (const uint64_t each : words.by_term) rarities.push_back(rarity_of(words.documents, each));
+    if (query_.is_question) weigh_question(roles_, words, rarities);
+    for (size_t i = 0; i < terms_.size(); ++i)
+        terms_[i].weight = static_cast<float>(rarities[i] * (query_.k + 1));
     order_.resize(terms_.size());
     std::iota(order_.begin(), order_.end(), size_t{0});
     std::stable_sort(order_.begin(), order_.end(),

@@ -33,6 +33,7 @@ struct TextQuery {
     // If not null, only these rows are ranked, such as the results of a prefetch.
     const std::vector<uint32_t>* rows = nullptr;
     const index::text::WordCounts* words = nullptr;  // null: those of the shard
+    bool is_question = false;  // stop words count less and names more (question_words.h)
 };
 
 // Returns the points that contain at least one term of the query, best first and then by id. The

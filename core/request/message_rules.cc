@@ -184,6 +184,10 @@ Status check_search(const Search& search, const FieldPath& at) {
         return Status::make_invalid(
             FieldPath(at, "prefetch").say("expand is not allowed with order_by, sample or mmr"));
     }
+    if (std::holds_alternative<Question>(search.query) && !search.prefetch.empty()) {
+        return Status::make_invalid(
+            FieldPath(at, "prefetch").say("is not allowed with ask; use a filter"));
+    }
     const auto* fusion = std::get_if<Fusion>(&search.query);
     if (fusion == nullptr && !std::holds_alternative<FormulaQuery>(search.query)) return {};
     const size_t prefetches = search.prefetch.size();

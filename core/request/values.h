@@ -153,6 +153,15 @@ struct RandomSample {};
 struct TextRanking {
     std::string text;
     double k = 1.2, b = 0.75;
+    static constexpr size_t first_late = 3;  // see net/cluster/codec.h
+    bool is_question = false;                // it is a part of a Question
+};
+// Ranks points by the vector `using` and by the words in a payload field.
+struct Question {
+    Example example;  // never an id
+    std::string text;
+    std::string field = {};  // empty: the text field of the collection
+    float weight = 1;        // of the words
 };
 // Computes each score from the scores of the prefetches and the payload.
 struct FormulaQuery {
@@ -161,7 +170,7 @@ struct FormulaQuery {
 // Without a query, points are sorted by id.
 struct Query
     : std::variant<std::monostate, Nearest, Recommend, Discover, ContextSearch, RelevanceFeedback,
-                   OrderBy, Fusion, RandomSample, TextRanking, FormulaQuery> {
+                   OrderBy, Fusion, RandomSample, TextRanking, FormulaQuery, Question> {
     GRAPE_DECLARE_VARIANT(Query);
 };
 

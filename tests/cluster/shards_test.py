@@ -23,9 +23,14 @@ def sparse():
     return {"indices": RANDOM.sample(range(12), 3), "values": [RANDOM.uniform(0.1, 1) for _ in range(3)]}
 
 
+def words():
+    return " ".join(RANDOM.choices(["the", "a", "oak", "elm", "Porto", *(f"x{i}" for i in range(30))], k=4))
+
+
 def point(name):
     return {"id": name, "vector": {"near": dense(), "dot": dense(), "words": sparse()},
-            "payload": {"n": RANDOM.randrange(20), "group": RANDOM.randrange(12), "tag": RANDOM.choice("abcdef")}}
+            "payload": {"n": RANDOM.randrange(20), "group": RANDOM.randrange(12), "tag": RANDOM.choice("abcdef"),
+                        "text": words()}}
 
 
 def some_filter():
@@ -80,6 +85,8 @@ def some_read():
         ("facet", {"key": "group", "limit": 4, "filter": some_filter()}),
         ("points/query", {**page, "query": RANDOM.choice([None, {"order_by": order}]), "offset": RANDOM.randrange(5)}),
         *[("points/query", {**some_search(), **shown, "offset": RANDOM.randrange(3)})] * 4,
+        ("points/query", {**page, "query": {"ask": {"text": words(), "vector": dense()}}, "offset": RANDOM.randrange(9),
+                          "using": RANDOM.choice(["near", "dot"]), "score_threshold": RANDOM.choice([None, 0.5])}),
         ("points/query/batch", {"searches": [some_search(), some_search()]}),
         ("points/query/groups", {"query": dense(), "using": "near", "group_by": "group", "limit": 4, **shown,
                                  "group_size": RANDOM.randrange(1, 20), "with_lookup": "other"}),
@@ -114,6 +121,8 @@ def five_shards_answer_like_one_database(folder):
         assert compare("POST", "", {"actions": [{"create_alias": {"collection_name": "c", "alias_name": "alias"}}]},
                        "aliases")
         assert compare("PUT", "index", {"field_name": "n", "field_schema": "integer"})
+        assert compare("PUT", "index", {"field_name": "text", "field_schema": "text"})
+        assert compare("POST", "points/query", {"query": {"ask": {"text": words(), "vector": dense()}}, "using": "dot"})
         succeeded = sum(compare(*(some_write() if RANDOM.random() < 0.2 else some_read())) for _ in range(600))
         assert succeeded > 400
         info = cluster.any().send("GET", "/collections/c").result

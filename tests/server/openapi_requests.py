@@ -37,9 +37,11 @@ QUERIES = [
         {"nearest": [1, 2], "mmr": {"diversity": 0.5, "candidates_limit": 10}}, {"context": [PAIR]},
         {"recommend": {"positive": [1], "negative": [[0, 1]], "strategy": "best_score"}},
         {"discover": {"target": 2, "context": PAIR}},
+        {"ask": {"text": "word", "vector": [1, 2], "field": "text", "weight": 2}},
         {"relevance_feedback": {"target": 1, "feedback": [{"example": 2, "score": 1}, {"example": 3, "score": 0}],
                                 "strategy": {"naive": {"a": 1, "b": 1, "c": 1}}}})),
     {"query": 1, "using": "sparse", "params": {"max_sparse_dims": 1}},
+    {"query": {"ask": {"text": "word", "model": "bm25", "options": {}, "field": "text"}}, "using": "sparse"},
     {"query": {"fusion": "rrf"}, "prefetch": [{"prefetch": TWO, **TWO[0]}, {}], "with_prefetch_scores": True},
     *({"query": each, "prefetch": TWO} for each in (
         {"fusion": "dbsf"}, {"dbsf": {"weights": [1, 2]}}, {"rrf": {"k": 2, "weights": [1, 2]}},

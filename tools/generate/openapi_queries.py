@@ -87,6 +87,10 @@ QUERIES: dict[str, Json] = {
             text=about("ranks the payload field `using` by BM25", either(TEXT, closed(
                 "query", query=TEXT,
                 scoring=closed("bm25", bm25=closed(k=NUMBER | {"minimum": 0, "maximum": 10**9}, b=SHARE))))),
+            ask=about("ranks by meaning and by words; needs either `model` or `vector`", closed(
+                "text", text=TEXT, model=TEXT, options=OBJECT, vector=ref("Vector"),
+                field=about("the payload field with the words", TEXT),
+                weight=about("of the words", NUMBER | {"minimum": 0, "maximum": 1000}))),
         )["anyOf"])),
     "Expression": about(
         "A number, the path of a payload field, `$score` or `$score[1]`, a function, or a condition, which is 1 or 0.",

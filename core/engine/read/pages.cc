@@ -16,6 +16,7 @@ bool may_be_approximate(const request::QueryPoints& search) {
                 !std::holds_alternative<request::SparseData>(recommend->positive.front()));
     }
     return std::holds_alternative<request::Discover>(search.query) ||
+           std::holds_alternative<request::Question>(search.query) ||
            std::holds_alternative<request::RelevanceFeedback>(search.query);
 }
 

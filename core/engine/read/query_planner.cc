@@ -7,6 +7,7 @@
 #include "core/engine/read/example_reader.h"
 #include "core/engine/read/ids_of_keys.h"
 #include "core/engine/read/order_field.h"
+#include "core/engine/read/question_searches.h"
 #include "core/query/formula/evaluate.h"
 #include "core/query/text_ranking.h"
 
@@ -123,19 +124,40 @@ Status plan_field(const Search& search, const request::OrderBy& order) {
     return {};
 }
 
+// Returns the `text_field` of the collection's metadata, or else its only field with a text index.
+Result<std::string> text_field_of(const ShardReader& reader, const FieldPath& at) {
+    const request::CollectionConfig config = reader.collection().config();
+    const base::JsonValue* named = config.metadata.find("text_field");
+    std::vector<std::string> fields;
+    for (const snapshot::Collection::Field& each : reader.collection().fields()) {
+        if (each.schema.automatic || each.type.kind != index::field::FieldKind::text) continue;
+        const std::string path = each.path.to_string();
+        if (named != nullptr && named->is(base::JsonKind::string) &&
+            (path == named->as_string() || path == base::cat("\"", named->as_string(), "\"")))
+            return path;
+        fields.push_back(path);
+    }
+    if (fields.size() == 1) return fields[0];
+    return Status::make_invalid(
+        at.say(fields.empty() ? "no field has a text index; create an index of type text"
+                              : "is required, because several fields have a text index"));
+}
+
 Status plan_text(const Search& search, const request::TextRanking& query, const FieldPath& at,
                  request::SearchPart* part) {
     if (search.params.idf != nullptr) {
         return Status::make_unsupported(FieldPath(at, "params.idf").say("only for sparse vectors"));
     }
-    const FieldPath here(at, "using");
-    if (search.using_vector.empty()) {
+    const FieldPath here(at, query.is_question ? "query.ask.field" : "using");
+    std::string name = search.using_vector;
+    if (name.empty() && query.is_question) {
+        GRAPE_ASSIGN(name, text_field_of(search.reader, here));
+    } else if (name.empty()) {
         return Status::make_invalid(
             here.say("a search by words needs a payload field; to search by meaning, add `model` "
                      "to the query"));
     }
-    GRAPE_ASSIGN(payload::JsonPath field,
-                 payload::JsonPath::parse(search.using_vector, here.text()));
+    GRAPE_ASSIGN(payload::JsonPath field, payload::JsonPath::parse(name, here.text()));
     if (find_own_index(search.reader, field, {index::field::FieldKind::text}) == nullptr) {
         return Status::make_invalid(here.say("field '", field.to_string(),
                                              "' has no text index; create an index of type text"));
@@ -143,8 +165,12 @@ Status plan_text(const Search& search, const request::TextRanking& query, const 
     if (part != nullptr && part->counts_words) {
         GRAPE_ASSIGN(part->words, query::count_words(search.reader.shard(), {field, query.text}));
     }
-    search.stage.order = query::ByText{std::move(field), query.text, query.k, query.b,
-                                       part != nullptr && part->words ? &*part->words : nullptr};
+    search.stage.order = query::ByText{std::move(field),
+                                       query.text,
+                                       query.k,
+                                       query.b,
+                                       part != nullptr && part->words ? &*part->words : nullptr,
+                                       query.is_question};
     return {};
 }
 
@@ -288,6 +314,10 @@ Status QueryPlanner::plan_order(const Request& request, const FieldPath& at, que
         stage.order = query::AtRandom{seed_ + samples_++};
         return {};
     }
+    if (const auto* question = std::get_if<request::Question>(&request.query)) {
+        stage.order = query::ByAnswer{question->weight};
+        return {};
+    }
     if (const auto* text = std::get_if<request::TextRanking>(&request.query)) {
         return plan_text(search, *text, at, view_.part);
     }
@@ -330,6 +360,12 @@ Result<query::Stage> QueryPlanner::plan_search(const Request& request, uint64_t 
         const request::Prefetch& prefetch = request.prefetch[i];
         GRAPE_ASSIGN(query::Stage input, plan_search(prefetch, prefetch.limit, inner, here));
         stage.inputs.push_back(std::move(input));
+    }
+    if (const auto* question = std::get_if<request::Question>(&request.query)) {
+        GRAPE_DCHECK(stage.inputs.empty());
+        for (const request::Prefetch& each : searches_for(*question, request, limit)) {
+            GRAPE_ASSIGN(stage.inputs.emplace_back(), plan_search(each, each.limit, inner, at));
+        }
     }
     // The inputs have passed the filter already.
     if (!stage.inputs.empty()) return stage;

@@ -50,6 +50,7 @@ inline void fix_limits(std::vector<request::Prefetch>& prefetches) {
 template <typename Search>
 bool has_relative_scores(const Search& search) {
     return std::holds_alternative<request::Fusion>(search.query) ||
+           std::holds_alternative<request::Question>(search.query) ||
            (std::holds_alternative<request::FormulaQuery>(search.query) &&
             std::ranges::any_of(search.prefetch, has_relative_scores<request::Prefetch>));
 }

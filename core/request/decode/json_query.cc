@@ -198,6 +198,31 @@ Status read_kind(const Json& value, const Place& place, TextRanking& out) {
     return read_real_between(*bm25, "b", 0, 1, here, out.b);
 }
 
+Status read_kind(const Json& value, const Place& place, Question& out) {
+    GRAPE_TRY(
+        check_members(value, place.at, {"text", "model", "options", "vector", "field", "weight"}));
+    GRAPE_ASSIGN(out.text, read_required(value, "text", place.at, read_string));
+    if (const Json* field = find_member(value, "field")) {
+        GRAPE_ASSIGN(out.field, read_string(*field, FieldPath(place.at, "field")));
+    }
+    double weight = out.weight;
+    GRAPE_TRY(read_real_between(value, "weight", 0, 1000, place.at, weight));
+    out.weight = static_cast<float>(weight);
+    const Json* given = find_member(value, "vector");
+    if (given == nullptr && find_member(value, "model") == nullptr)
+        return Status::make_invalid(place.at.say("model or vector is required"));
+    if (given == nullptr) {
+        GRAPE_ASSIGN(out.example, read_document_members(value, place.at));
+        return {};
+    }
+    if (find_member(value, "model") != nullptr || find_member(value, "options") != nullptr)
+        return Status::make_invalid(place.at.say("vector is not allowed with model or options"));
+    GRAPE_ASSIGN(VectorInput vector,
+                 read_vector(*given, FieldPath(place.at, "vector"), place.context));
+    std::visit([&out](auto& each) { out.example = std::move(each); }, vector);
+    return {};
+}
+
 Status read_kind(const Json& value, const Place& place, OrderBy& out) {
     return read(value, place, out);
 }
@@ -242,6 +267,7 @@ constexpr QueryKind kQueryKinds[] = {
     {"sample", read_as<RandomSample>},
     {"text", read_as<TextRanking>},
     {"dbsf", read_dbsf},
+    {"ask", read_as<Question>},
 };
 
 Status unknown_query(const FieldPath& at) {

@@ -124,6 +124,18 @@ Result<SparseData> read_sparse(const Json& value, const FieldPath& at) {
 
 Result<Document> read_document(const Json& value, const FieldPath& at) {
     GRAPE_TRY(check_members(value, at, {"text", "model", "options"}, {"image", "object"}));
+    return read_document_members(value, at);
+}
+
+template <typename Value>
+Result<VectorInput> as_input(Result<Value> read) {
+    if (!read.ok()) return read.status();
+    return VectorInput(std::move(read).value());
+}
+
+}  // namespace
+
+Result<Document> read_document_members(const Json& value, const FieldPath& at) {
     GRAPE_ASSIGN(const Json* text, require_member(value, "text", at));
     GRAPE_ASSIGN(const Json* model, require_member(value, "model", at));
     Document out;
@@ -138,14 +150,6 @@ Result<Document> read_document(const Json& value, const FieldPath& at) {
     }
     return out;
 }
-
-template <typename Value>
-Result<VectorInput> as_input(Result<Value> read) {
-    if (!read.ok()) return read.status();
-    return VectorInput(std::move(read).value());
-}
-
-}  // namespace
 
 bool is_blob(const Json& value) {
     const Json* blob = value.find("blob");

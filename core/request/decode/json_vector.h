@@ -11,6 +11,8 @@ namespace grape::request::decode {
 bool is_blob(const base::JsonValue& value);
 // Whether the value is a text with a model that turns it into a vector.
 bool is_document(const base::JsonValue& value);
+// Reads `text`, `model` and `options` of an object that may have other members.
+base::Result<Document> read_document_members(const base::JsonValue& value, const FieldPath& at);
 // Reads {"blob": n}, which refers to all rows of a blob, and returns n.
 base::Result<uint64_t> read_blob_column(const base::JsonValue& value, const FieldPath& at);
 base::Result<VectorInput> read_vector(const base::JsonValue& value, const FieldPath& at,

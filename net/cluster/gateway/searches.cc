@@ -4,6 +4,7 @@
 #include <random>
 
 #include "core/engine/read/pages.h"
+#include "core/engine/read/question_searches.h"
 #include "core/engine/read/stored_vector.h"
 #include "core/query/fusion.h"
 #include "core/request/for_each_example.h"
@@ -183,6 +184,16 @@ struct Inputs final : index::RowOrder {
     std::vector<query::Ranking> rankings;
 
     bool before(uint32_t a, uint32_t b) const override { return a < b; }
+
+    query::Ranking ranking_of(const Found& found) const {
+        query::Ranking out{{}, found.lower_is_better};
+        for (const ScoredPoint& hit : found.points) {
+            const auto place = std::ranges::lower_bound(ids, hit.point.id);
+            GRAPE_DCHECK(place != ids.end() && *place == hit.point.id);
+            out.hits.push_back({static_cast<uint32_t>(place - ids.begin()), hit.score});
+        }
+        return out;
+    }
 };
 
 Result<Inputs> run_prefetches(const Sharded& shards, const QueryPoints& request) {
@@ -204,25 +215,15 @@ Result<Inputs> run_prefetches(const Sharded& shards, const QueryPoints& request)
     }
     std::ranges::sort(out.ids);
     out.ids.erase(std::unique(out.ids.begin(), out.ids.end()), out.ids.end());
-    for (const Found& found : all) {
-        query::Ranking& ranking =
-            out.rankings.emplace_back(query::Ranking{{}, found.lower_is_better});
-        for (const ScoredPoint& hit : found.points) {
-            const auto row = std::ranges::lower_bound(out.ids, hit.point.id) - out.ids.begin();
-            ranking.hits.push_back({static_cast<uint32_t>(row), hit.score});
-        }
-    }
+    for (const Found& found : all) out.rankings.push_back(out.ranking_of(found));
     return out;
 }
 
-Result<Found> fuse(const Sharded& shards, const QueryPoints& request,
-                   const request::Fusion& fusion) {
-    GRAPE_ASSIGN(const Inputs inputs, run_prefetches(shards, request));
+// Returns the page of the request from the combined ranking of the inputs.
+Result<Found> page_of(const Sharded& shards, const QueryPoints& request, const Inputs& inputs,
+                      const std::vector<query::Hit>& hits) {
     Found out;
-    for (const query::Hit& hit :
-         fusion.kind == request::Fusion::Kind::rrf
-             ? query::fuse_ranks(inputs.rankings, fusion.k, fusion.weights, inputs)
-             : query::fuse_scores(inputs.rankings, inputs, fusion.weights)) {
+    for (const query::Hit& hit : hits) {
         if (request.score_threshold && hit.score < *request.score_threshold) break;
         out.points.emplace_back().point.id = inputs.ids[hit.row];
         out.points.back().score = hit.score;
@@ -230,6 +231,40 @@ Result<Found> fuse(const Sharded& shards, const QueryPoints& request,
     cut(out.points, request.offset, request.limit);
     GRAPE_TRY(fill_in(shards, request, out.points));
     return out;
+}
+
+Result<Found> fuse(const Sharded& shards, const QueryPoints& request,
+                   const request::Fusion& fusion) {
+    GRAPE_ASSIGN(const Inputs inputs, run_prefetches(shards, request));
+    return page_of(shards, request, inputs,
+                   fusion.kind == request::Fusion::Kind::rrf
+                       ? query::fuse_ranks(inputs.rankings, fusion.k, fusion.weights, inputs)
+                       : query::fuse_scores(inputs.rankings, inputs, fusion.weights));
+}
+
+Result<Found> answer(const Sharded& shards, QueryPoints request) {
+    const auto& question = std::get<request::Question>(request.query);
+    request.prefetch =
+        engine::read::searches_for(question, request, request.offset + request.limit);
+    GRAPE_ASSIGN(const Inputs inputs, run_prefetches(shards, request));
+    query::Ranking rescored;
+    std::vector<payload::PointId> ids;
+    for (const query::Hit& hit : inputs.rankings[1].hits) ids.push_back(inputs.ids[hit.row]);
+    if (!ids.empty()) {
+        QueryPoints among;
+        among.collection = request.collection;
+        among.query = request.prefetch[0].query;
+        among.using_vector = request.using_vector;
+        among.limit = ids.size();
+        among.params = request.params;
+        among.params.exact = true;
+        among.filter = filter_of_ids(std::move(ids), false);
+        GRAPE_ASSIGN(const Found found, scatter(shards, std::move(among)));
+        rescored = inputs.ranking_of(found);
+    }
+    return page_of(shards, request, inputs,
+                   query::rank_answers({inputs.rankings[0], inputs.rankings[1], rescored},
+                                       question.weight, inputs));
 }
 
 // A formula needs the payloads, so the shards compute it. They get the scores of its prefetches.
@@ -333,6 +368,8 @@ Result<Found> search_once(const Sharded& shards, QueryPoints request) {
     engine::read::fix_limits(request.prefetch);
     const auto* nearest = std::get_if<request::Nearest>(&request.query);
     if (nearest != nullptr && nearest->mmr) return diversify(shards, request, *nearest);
+    if (std::holds_alternative<request::Question>(request.query))
+        return answer(shards, std::move(request));
     // Without a query, the shards report the error.
     if (request.prefetch.empty() || request.query.index() == 0)
         return scatter(shards, std::move(request));

@@ -58,6 +58,8 @@ inline constexpr size_t grape::net::cluster::kSizeInFormat4<grape::request::Poin
 template <>
 inline constexpr size_t grape::net::cluster::kSizeInFormat4<grape::request::SparseData> = 3;
 template <>
+inline constexpr size_t grape::net::cluster::kSizeInFormat4<grape::request::TextRanking> = 3;
+template <>
 inline constexpr size_t
     grape::net::cluster::kSizeInFormat4<grape::reply::CollectionInfo::GraphInfo> = 7;
 

@@ -82,7 +82,7 @@ TEST(DecodeQueryKinds, names_what_is_wrong) {
         query_kind_error(R"({"closest":1})"),
         "GRAPE_E_INVALID: query: expected a vector, a point id, or an object with one of "
         "formula, nearest, recommend, discover, context, order_by, relevance_feedback, fusion, "
-        "rrf, sample, text, dbsf");
+        "rrf, sample, text, dbsf, ask");
     EXPECT_EQ(error_of(R"({"query_points":{"collection_name":"c","query":{"fusion":"rrf"}}})"),
               "GRAPE_E_INVALID: prefetch: is required, because the query ranks the results of "
               "prefetches");
