@@ -21,7 +21,7 @@ foreach name : ['aio_test.py', 'arguments_test.py', 'batches_test.py', 'paging_t
                 'expired_test.py', 'mishaps_test.py', 'columns_test.py', 'awaited_test.py',
                 'payloads_test.py', 'numbers_test.py', 'scans_test.py', 'undoing_test.py', 'decimals_test.py',
                 'json_test.py', 'batch_threads_test.py', 'bytes_test.py', 'real_queries_test.py',
-                'short_runs_test.py', 'lists_test.py', 'reopening_test.py', 'providers_test.py',
+                'short_runs_test.py', 'lists_test.py', 'reopening_test.py', 'ask_test.py', 'providers_test.py',
                 'documents_test.py', 'conversions_test.py']
   test('python_' + name.split('_')[0], from_path, args: ['pytest', files(name)],
     env: {'GRAPE_PACKAGE': package_parent / 'grapedb', 'GRAPE_UPSERT_MEMORY': upsert_memory.full_path()},

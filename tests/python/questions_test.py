@@ -31,7 +31,7 @@ def test_one_question_searches_by_meaning_and_by_words():
                                          if_not_exists=True)
         notes.upsert_texts([1, 2, 3, 4], pd.Series(TEXTS), pd.DataFrame({"n": [1, 2, 3, 4]}))
         assert notes.get(2).payload == {"my text": "three trees", "n": 2} and not notes.get(4, vectors=True).vectors
-        assert ids(notes.ask("beech", 1)) == [2] and ids(notes.ask("woods eeeeeeee", 1)) == [3]
+        assert ids(notes.ask("beech", 1)) == [2] and ids(notes.ask("woods eeeeeeee", 1, weight=100)) == [3]
         assert ids(notes.ask("beech", filter="n != 2")) in ([1, 3], [3, 1])
         hits = notes.ask("beech", 2, rerank=lambda _, texts: [-len(each) for each in texts])
         assert [(each.id, each.score) for each in hits] == [(3, -6), (1, -8)]

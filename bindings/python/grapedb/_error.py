@@ -36,8 +36,8 @@ class Error(Exception):
 
 
 _DETAILS = (None, "database", "collection", "vector", "point", "transaction", "savepoint", "request")
-TEXT_AS_ID = ("A string is the id of a point. To search for words, use text={field: words}; to search by meaning, "
-              "use a vector, or {'text': ..., 'model': ...} with a model.")
+TEXT_AS_ID = ("A string is the id of a point. For a question, use ask(). To search for words, use text={field: words}; "
+              "to search by meaning, use a vector, or {'text': ..., 'model': ...} with a model.")
 
 
 def from_status(status: int, detail: int, message: str, reason: str = "", field: bytes = b"") -> Error:

@@ -274,19 +274,24 @@ class Collection(_CollectionWrites):
         return replies.points(reply, read_points(reply)[0][0])
 
     def ask(self, question: str, limit: int = 10, *, filter: FilterLike | None = None,
-            rerank: Reranker | None = None, candidates: int = 30, offset: int = 0) -> Points[Hit]:
+            rerank: Reranker | None = None, candidates: int = 30, offset: int = 0, weight: float = 1,
+            score_threshold: float | None = None) -> Points[Hit]:
         """Searches by meaning and by words, in a collection that was created with `model` and `text_field`.
+        A score is the similarity of the vectors, plus a bonus for words that set the text apart, such as a name.
 
         Args:
+            weight: Multiplies the bonus. With 0, only the meaning counts.
+            score_threshold: Leaves out texts with a lower score, before `rerank`. The value depends on the model.
             rerank: Sorts the best `candidates` again, and gives their scores. It takes the question and their
                 texts; `embedders.local_reranker()` returns such a function.
             offset: The number of results to skip. Pages with `rerank` are stable only within `candidates`.
         """
         settings = text_search.settings_of(self._config())
         self._connection.call(self._connection.need_model, settings.model)
-        hits = self.search({"text": question, "model": settings.model},
+        hits = self.search({"ask": {"text": question, "model": settings.model, "field": settings.path,
+                                    "weight": weight}},
                            max(offset + limit, candidates) if rerank else limit, offset=0 if rerank else offset,
-                           text={settings.path: question}, filter=filter, using=settings.vector)
+                           filter=filter, using=settings.vector, score_threshold=score_threshold)
         if rerank is None:
             return hits
         return self._connection.call(text_search.reranked, hits, question, settings.field, rerank, limit, offset)

@@ -173,7 +173,9 @@ class Database:
         if path_of(field) in info["payload_schema"]:
             return
         try:
-            collection.create_index(path_of(field), "text", settings={"scoring": True}, language=language)
+            # A language chooses its own tokenizer. The default one cannot split Chinese, for example.
+            settings = {"scoring": True} if language else {"scoring": True, "tokenizer": "multilingual"}
+            collection.create_index(path_of(field), "text", settings=settings, language=language)
         except (InvalidError, UnsupportedError):
             if is_new:  # or else the corrected call would fail
                 self.delete_collection(collection.name)
