@@ -171,6 +171,8 @@ def test_the_command_of_the_package_finds_its_helper_and_model():
                    env=os.environ | {"PYTHONPATH": os.pathsep.join([os.path.dirname(PACKAGE), MODELS])})
     hits = [json.loads(each) for each in grape("search", "db", "c", "--text", "salt").splitlines()]
     assert [each["payload"]["file"] for each in hits] == ["notes/b.md", "notes/a.md"]  # words alone would find one
+    lines = grape("search", "db", "c", "--text", "ferry", "--rerank", "local").splitlines()
+    assert [json.loads(each)["score"] for each in lines] == [16, 16]
     assert "has the model local" in grape("import", "db", "c", "notes", "--embedder", "local:other", code=4)
     sys.path.append(MODELS)
     assert grapedb.open("db").collection("c").ask("ferry")[0].payload["file"] == "notes/a.md"

@@ -42,15 +42,25 @@ const Command kSearch = {
              "results), or a row of a file. With cosine and dot a higher score is nearer, with "
              "the others a lower one.",
              "--text ranks the points by the words in a payload field, which needs a text index "
-             "(`grape create-index`). With a vector and --text, the results of both are combined.",
+             "(`grape create-index`). With a model, it is a question, which is answered by meaning "
+             "and by words. With a vector, the ranks of both are combined.",
              "The command for --embedder reads a JSON array of texts from stdin and prints a JSON "
              "array with a vector for each. `local` is a ready model in the command of the Python "
              "package; a collection that was imported with it needs no --embedder.",
-             "Prints a table on a terminal, and otherwise JSON lines, one per point."},
+             "Prints a table or the passages of documents on a terminal, and otherwise JSON lines, "
+             "one per point."},
     .arguments = {kDatabase, kCollection},
     .options = {kText,
                 kField,
                 kEmbedder,
+                {.name = "weight",
+                 .help = "how much the words of a question count; the default is 1",
+                 .value = Value::real,
+                 .shown = "NUMBER"},
+                {.name = "rerank",
+                 .help = "sort the best 30 results again, with `local` or a program",
+                 .value = Value::text,
+                 .shown = "COMMAND"},
                 kVector,
                 kId,
                 kFile,

@@ -4,6 +4,7 @@
     parquet PATH                         writes the export on stdin as Parquet, and prints nothing unless it fails
     unpack zstd|xz|bzip2                 decompresses stdin
     embed MODEL query|passage            reads a JSON array of texts, and writes an array of their vectors
+    rerank MODEL                         reads a question and texts as JSON, and writes an array of their scores
     documents BYTES_MAX ENCODING         extracts the text of the files that stdin names; see _documents
     encoding NAME                        fails unless Python knows this encoding
 """
@@ -29,6 +30,14 @@ def _embed(model: str, role: str) -> None:
     json.dump(as_function(built_in(model))(texts, role == "query").tolist(), sys.stdout)
 
 
+def _rerank(model: str) -> None:
+    from .embedders import local_reranker
+
+    asked = json.loads(sys.stdin.buffer.read())
+    rerank = local_reranker() if model == "local" else local_reranker(model.removeprefix("local:"))
+    json.dump([float(each) for each in rerank(asked["question"], asked["texts"])], sys.stdout)
+
+
 def main(task: str, *arguments: str) -> int:
     # The program `grape` decides what to say about Ctrl-C, and may stop reading.
     for name in ("SIGINT", "SIGPIPE"):
@@ -47,6 +56,8 @@ def main(task: str, *arguments: str) -> int:
             from ._documents import convert_all
 
             convert_all(int(arguments[0]), arguments[1])
+        elif task == "rerank":
+            _rerank(*arguments)
         elif task == "encoding":
             "a".encode(*arguments)
         else:

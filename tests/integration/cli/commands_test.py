@@ -282,7 +282,11 @@ def search_with_an_embedder(folder):
     grape(folder, "create-index", "db", "c", "word", "--type", "text")
     words = ["search", "db", "c", "--text", 'oak "', "-k", 2, "--json", "--embedder"]
     found = grape(folder, *words, "tee texts.json >/dev/null; echo '[[0, 1, 0]]'").points()
+    assert [p["id"] for p in found] == [2, 1]
+    found = grape(folder, *words, "echo '[[0, 1, 0]]'", "--weight", 1000).points()
     assert [p["id"] for p in found] == [1, 2]
+    grape(folder, *words[:-1], "--weight", 2, code=2, text="--weight: requires a model")
+    assert grape(folder, "search", "db", "c", "--vector", "0,1, 0", "-k", 1).points()[0]["id"] == 2
     with open(os.path.join(folder, "texts.json"), encoding="utf-8") as file:
         assert json.load(file) == ['oak "']
     grape(folder, *words, "exit 3", code=4, text="--embedder: the program failed: exit 3")
@@ -290,6 +294,39 @@ def search_with_an_embedder(folder):
         grape(folder, *words, f"echo '{output}'", code=4, text="one vector for each text")
     grape(folder, *words, "echo '[[1, 2]]'", code=4, text="3 dimensions, got 2")
     grape(folder, *words, "true", "--id", 1, code=2, text="--embedder: not allowed with")
+
+
+def search_reranks_with_a_program(folder):
+    make(folder)
+    points = [{"id": i, "vector": [i, 0, 0], "payload": {"a": {"b c": f"oak {i}"}}} for i in range(40)]
+    grape(folder, "import", "db", "c", write_lines(folder, points))
+    grape(folder, "create-index", "db", "c", 'a."b c"', "--type", "text")
+    words = ["search", "db", "c", "--text", "oak", "-k", 2, "--offset", 1, "--rerank"]
+    scores = [i % 7 / 2 for i in range(30)]
+    found = grape(folder, *words, f"cat >asked.json; echo {scores}").points()
+    assert [(p["id"], p["score"], p["payload"]) for p in found] == [(i, 3, points[i]["payload"]) for i in (13, 20)]
+    with open(os.path.join(folder, "asked.json"), encoding="utf-8") as file:
+        assert json.load(file) == {"question": "oak", "texts": [f"oak {i}" for i in range(30)]}
+    grape(folder, *words, "echo [1]", code=4, text="one score for each text")
+    grape(folder, *words, "exit 1", code=4, text="--rerank: the program failed")
+    grape(folder, *words, "true", "--payload", "none", code=2, text="the results lack the field")
+    grape(folder, "search", "db", "c", "--id", 1, "--rerank", "true", code=2, text="--rerank: requires --text")
+
+
+def search_shows_whole_passages_with_their_places(folder):
+    make(folder)
+    long = "The ferry leaves at nine and is back by noon.\r\n\tSee \x1b[31m" + "\u6e21" * 20
+    payloads = [{"file": "a/\x1btravel.md", "line": 7, "heading": "Boats", "text": long},
+                {"file": "b.pdf", "page": 3, "text": "Bread"}]
+    points = [{"id": i, "vector": [1, i, 0], "payload": each} for i, each in enumerate(payloads)]
+    grape(folder, "import", "db", "c", write_lines(folder, points))
+    search = ["search", "db", "c", "--vector", "1,0,0"]
+    lines = on_terminal(folder, *search, columns=30)
+    assert "\x1b" not in "".join(lines) and lines[0].endswith("travel.md:7  Boats  (0.00)")
+    assert lines[1:3] == ["    The ferry leaves at nine", "    and is back by noon."]
+    assert "".join(lines).count("\u6e21") == 20 and max(each.count("\u6e21") for each in lines) <= 13
+    assert lines[-3] == "" and lines[-2].startswith("b.pdf, page 3  (") and lines[-1] == "    Bread"
+    assert on_terminal(folder, *search, "--payload", "file")[0].split() == ["score", "id", "file"]
 
 
 def explain_shows_the_stages_of_a_search(folder):

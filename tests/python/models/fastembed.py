@@ -10,6 +10,23 @@ import numpy as np
 sys.modules["fastembed.common.model_description"] = types.SimpleNamespace(PoolingType={"MEAN": 0}, ModelSource=dict)
 
 
+class TextCrossEncoder:
+    """Prefers long texts."""
+
+    def __init__(self, model_name, cache_dir=None):
+        pass
+
+    @classmethod
+    def list_supported_models(cls):
+        return []
+
+    def rerank(self, question, texts):
+        return (np.float32(len(each)) for each in texts)
+
+
+sys.modules["fastembed.rerank.cross_encoder"] = types.SimpleNamespace(TextCrossEncoder=TextCrossEncoder)
+
+
 class TextEmbedding:
     def __init__(self, model_name, specific_model_path=None, cache_dir=None):
         self.cache_dir = cache_dir

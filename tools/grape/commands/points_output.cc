@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <iterator>
 
+#include "core/base/utf8.h"
 #include "tools/grape/requests/payload_fields.h"
+#include "tools/grape/support/terminal.h"
 #include "tools/grape/support/text.h"
 
 namespace grape::cli::commands {
@@ -103,6 +105,46 @@ std::string field_text(const Json& point, const Field& field) {
     return value ? cell_text(*value) : "";
 }
 
+// FILE:LINE is the form that editors and terminals open.
+std::string place_of_passage(const Json& payload) {
+    std::string place = payload["file"].text();
+    if (payload["page"].number() != 0) {
+        place += support::cat(", page ", payload["page"].raw());
+    } else if (payload["line"].number() != 0) {
+        place += support::cat(":", payload["line"].raw());
+    }
+    const Json heading = payload["heading"];
+    return heading.is(base::JsonKind::string) ? support::cat(place, "  ", heading.text()) : place;
+}
+
+// Returns whether all points have the fields that the import of documents gives them.
+bool are_passages(const std::vector<Json>& points) {
+    return std::ranges::all_of(points, [](const Json& point) {
+        const Json payload = point["payload"];
+        return payload["file"].is(base::JsonKind::string) &&
+               payload["text"].is(base::JsonKind::string) &&
+               (payload.find("line") || payload.find("page") || payload.find("hash"));
+    });
+}
+
+void print_passages(const std::vector<Json>& points, support::Output& out) {
+    constexpr std::string_view kIndent = "    ";
+    const size_t columns = std::clamp<size_t>(out.columns(), 20, 120) - kIndent.size();
+    for (const Json& point : points) {
+        if (&point != points.data()) out.line("");
+        out.line(support::cat(place_of_passage(point["payload"]), "  (",
+                              support::with_decimals(point["score"].real(), 2), ")"));
+        std::string text = point["payload"]["text"].text();
+        std::erase(text, '\r');
+        std::ranges::replace(text, '\t', ' ');
+        for (const std::string& line : support::split(text, '\n')) {
+            const std::string shown = base::printable(line);
+            for (const std::string_view part : support::wrapped(shown, columns))
+                out.line(support::cat(kIndent, part));
+        }
+    }
+}
+
 void print_lines(const std::vector<Json>& points, support::Output& out) {
     for (const Json& point : points) out.line(point.raw());
 }
@@ -122,6 +164,8 @@ void print_points(const syntax::Arguments& arguments, const std::vector<Json>& p
     if (points.empty()) out.hint("no points");
     if (out.json_lines() || points.empty()) return print_lines(points, out);
     const bool scored = points[0].find("score").has_value();
+    if (scored && !arguments.has("payload") && !arguments.has("vectors") && are_passages(points))
+        return print_passages(points, out);
     std::vector<Field> fields = fields_of(arguments, points);
     limit_fields(fields, out);
     std::vector<std::vector<std::string>> rows(1);

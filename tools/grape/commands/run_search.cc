@@ -1,8 +1,13 @@
 // The command `grape search`.
+#include <algorithm>
+#include <numeric>
+
 #include "tools/grape/commands/points_output.h"
 #include "tools/grape/commands/run.h"
 #include "tools/grape/requests/filter_option.h"
+#include "tools/grape/requests/payload_fields.h"
 #include "tools/grape/requests/search_query.h"
+#include "tools/grape/support/embedder.h"
 #include "tools/grape/support/text.h"
 
 namespace grape::cli::commands {
@@ -10,7 +15,7 @@ namespace {
 
 std::string options(const syntax::Arguments& arguments) {
     std::string json;
-    if (arguments.has("offset")) {
+    if (arguments.has("offset") && !arguments.has("rerank")) {
         json += ",\"offset\":" + std::to_string(arguments.number("offset").value_or(0));
     }
     if (const std::optional<double> threshold = arguments.real("threshold")) {
@@ -19,15 +24,68 @@ std::string options(const syntax::Arguments& arguments) {
     return json + "," + wanted_parts(arguments) + requests::filter_member(arguments);
 }
 
+// The results that --rerank sorts.
+uint64_t candidates_of(const syntax::Arguments& arguments) {
+    constexpr uint64_t kCandidatesMin = 30;
+    return std::max(kCandidatesMin, arguments.number("offset").value_or(0) +
+                                        arguments.number("limit").value_or(10));
+}
+
+// Returns the page of the points with their new scores, as a JSON array.
+std::string reranked(const syntax::Arguments& arguments, const std::vector<support::Json>& points,
+                     requests::Session& session) {
+    const std::string field = requests::field_to_rank(arguments, false, session);
+    std::vector<std::string> texts;
+    bool has_text = false;
+    for (const support::Json& point : points) {
+        support::Json value = point["payload"];
+        for (const std::string& key : support::split(field, '.', /*quotes=*/true))
+            value = value[requests::first_key(key)];
+        texts.push_back(value.is(base::JsonKind::null) ? "" : value.text());
+        has_text |= !value.is(base::JsonKind::null);
+    }
+    if (!has_text)
+        throw arguments.wrong(support::cat("--rerank: the results lack the field '", field, "'"));
+    const std::vector<double> scores =
+        support::rerank(arguments.text("rerank"), arguments.text("text"), texts);
+    std::vector<size_t> order(points.size());
+    std::iota(order.begin(), order.end(), size_t{0});
+    std::ranges::stable_sort(order, std::greater(), [&scores](size_t i) { return scores[i]; });
+    const uint64_t first = arguments.number("offset").value_or(0);
+    std::vector<std::string> page;
+    for (uint64_t at = first;
+         at < order.size() && at - first < arguments.number("limit").value_or(10); ++at) {
+        const size_t i = order[static_cast<size_t>(at)];
+        const auto member = [&](const std::pair<std::string, support::Json>& each) {
+            return support::cat(
+                support::quote(each.first), ":",
+                each.first == "score" ? support::cat(scores[i]) : std::string(each.second.raw()));
+        };
+        page.push_back(support::cat("{", support::join(points[i].members(), ",", member), "}"));
+    }
+    return support::cat("[", support::join(page, ","), "]");
+}
+
 }  // namespace
 
 support::Exit run_search(const syntax::Arguments& arguments, support::Output& out) {
     const requests::SearchQuery query = requests::read_query(arguments);
+    std::optional<uint64_t> candidates;
+    if (arguments.has("rerank")) {
+        if (!arguments.has("text")) throw arguments.wrong("--rerank: requires --text");
+        candidates = candidates_of(arguments);
+    }
     requests::Session session(arguments, requests::Access::read);
     const support::Json result = session.on_collection(
-        "query_points", requests::query_members(arguments, query, session) + options(arguments),
+        "query_points",
+        requests::query_members(arguments, query, session, candidates) + options(arguments),
         query.blobs);
-    const std::vector<support::Json> points = result["points"].elements();
+    std::vector<support::Json> points = result["points"].elements();
+    std::string page;
+    if (candidates && !points.empty()) {
+        page = reranked(arguments, points, session);
+        points = support::Json::of(page).elements();
+    }
     print_points(arguments, points, out);
     if (points.empty()) requests::hint_at_fields(arguments, session, out);
     return support::Exit::ok;

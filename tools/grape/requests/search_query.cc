@@ -22,6 +22,8 @@ constexpr uint64_t kCandidates = 100;
 SearchQuery by_vector(const syntax::Arguments& arguments) {
     std::string text = arguments.text("vector");
     if (text == "-") text = input::read_standard_input();
+    if (text.find(',') != text.npos && text.find_first_of("[{") == text.npos)
+        text = cat("[", text, "]");
     const base::Result<base::JsonParts> read = base::split_json(text);
     if (!read.ok()) {
         throw Failure(Exit::invalid, cat("--vector: ", read.status().message(),
@@ -61,8 +63,23 @@ std::string vector_by_own_model(const syntax::Arguments& arguments, Session& ses
     return is_usable ? support::embed(model, arguments.text("text")) : "null";
 }
 
-// Returns the payload field to rank by words. It needs a text index, unless the search
-// `has_meaning`; then the result may be empty.
+// Returns `,"params":{...}` for --exact, --ef or --recall, or an empty string without these
+// options.
+std::string params_member(const syntax::Arguments& arguments) {
+    if (const std::optional<double> recall = arguments.real("recall")) {
+        if (arguments.has("exact") || arguments.has("ef")) {
+            throw arguments.wrong("--recall: not allowed with --exact or --ef");
+        }
+        return cat(",\"params\":{\"recall\":", *recall, "}");
+    }
+    const std::optional<uint64_t> ef = arguments.number("ef");
+    if (!arguments.has_one_of({"exact", "ef"})) return "";
+    if (!ef) return ",\"params\":{\"exact\":true}";
+    return cat(",\"params\":{\"hnsw_ef\":", *ef, "}");
+}
+
+}  // namespace
+
 std::string field_to_rank(const syntax::Arguments& arguments, bool has_meaning, Session& session) {
     const std::string collection = arguments.text("COLLECTION"), field = arguments.text("field");
     const support::Json info = session.on_collection("get_collection");
@@ -87,23 +104,6 @@ std::string field_to_rank(const syntax::Arguments& arguments, bool has_meaning, 
                       collection, " ", field.empty() ? "FIELD" : field, " --type text"));
 }
 
-// Returns `,"params":{...}` for --exact, --ef or --recall, or an empty string without these
-// options.
-std::string params_member(const syntax::Arguments& arguments) {
-    if (const std::optional<double> recall = arguments.real("recall")) {
-        if (arguments.has("exact") || arguments.has("ef")) {
-            throw arguments.wrong("--recall: not allowed with --exact or --ef");
-        }
-        return cat(",\"params\":{\"recall\":", *recall, "}");
-    }
-    const std::optional<uint64_t> ef = arguments.number("ef");
-    if (!arguments.has_one_of({"exact", "ef"})) return "";
-    if (!ef) return ",\"params\":{\"exact\":true}";
-    return cat(",\"params\":{\"hnsw_ef\":", *ef, "}");
-}
-
-}  // namespace
-
 bool has_query(const syntax::Arguments& arguments) {
     return arguments.has("vector") || arguments.has("id") || arguments.has("file") ||
            arguments.has("text");
@@ -121,12 +121,13 @@ SearchQuery read_query(const syntax::Arguments& arguments) {
     if (arguments.has("row") && !arguments.has("file")) {
         throw arguments.wrong("--row: requires --file");
     }
-    for (const char* option : {"field", "embedder"}) {
+    for (const char* option : {"field", "embedder", "weight"}) {
         if (!arguments.has(option) || arguments.has("text")) continue;
         throw arguments.wrong(cat("--", option, ": requires --text"));
     }
-    if (arguments.has("embedder") && vectors > 0) {
-        throw arguments.wrong("--embedder: not allowed with --vector, --id or --file");
+    for (const char* option : {"embedder", "weight"}) {
+        if (!arguments.has(option) || vectors == 0) continue;
+        throw arguments.wrong(cat("--", option, ": not allowed with --vector, --id or --file"));
     }
     for (const char* option : {"exact", "ef", "recall"}) {
         if (!arguments.has(option) || vectors > 0 || arguments.has("embedder")) continue;
@@ -143,20 +144,29 @@ SearchQuery read_query(const syntax::Arguments& arguments) {
 }
 
 std::string query_members(const syntax::Arguments& arguments, const SearchQuery& query,
-                          Session& session) {
-    const uint64_t limit = arguments.number("limit").value_or(10);
+                          Session& session, std::optional<uint64_t> other_limit) {
+    const uint64_t limit = other_limit.value_or(arguments.number("limit").value_or(10));
     const std::string limit_member = cat(",\"limit\":", limit);
     const std::string vector = query.vector == "null" && arguments.has("text")
                                    ? vector_by_own_model(arguments, session)
                                    : query.vector;
-    std::string by_vector = cat("\"query\":", vector, params_member(arguments));
+    std::string settings = params_member(arguments);
     if (arguments.has("using")) {
-        by_vector += cat(",\"using\":", support::quote(arguments.text("using")));
+        settings += cat(",\"using\":", support::quote(arguments.text("using")));
     }
+    const std::string by_vector = cat("\"query\":", vector, settings);
     if (!arguments.has("text")) return by_vector + limit_member;
-    const std::string field =
-        field_to_rank(arguments, arguments.has("embedder") || vector != query.vector, session);
+    const bool is_question = arguments.has("embedder") || vector != query.vector;
+    const std::string field = field_to_rank(arguments, is_question, session);
+    if (arguments.has("weight") && (!is_question || field.empty()))
+        throw arguments.wrong("--weight: requires a model and a text index");
     if (field.empty()) return by_vector + limit_member;
+    if (is_question) {
+        return cat("\"query\":{\"ask\":{\"text\":", support::quote(arguments.text("text")),
+                   ",\"vector\":", vector, ",\"field\":", support::quote(field),
+                   ",\"weight\":", arguments.real("weight").value_or(1), "}}", settings,
+                   limit_member);
+    }
     const std::string by_words = cat("\"query\":{\"text\":", support::quote(arguments.text("text")),
                                      "},\"using\":", support::quote(field));
     if (vector == "null") return by_words + limit_member;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,9 @@ SearchQuery read_query(const syntax::Arguments& arguments);
 // Returns the members `query`, `using`, `params`, `prefetch` and `limit` of a search. With a vector
 // and words, the results of both are combined. Finds the field to rank if --field is not given.
 std::string query_members(const syntax::Arguments& arguments, const SearchQuery& query,
-                          Session& session);
+                          Session& session, std::optional<uint64_t> other_limit = {});
+// Returns the payload field to rank by words. It needs a text index, unless the search
+// `has_meaning`; then the result may be empty.
+std::string field_to_rank(const syntax::Arguments& arguments, bool has_meaning, Session& session);
 
 }  // namespace grape::cli::requests

@@ -1,5 +1,7 @@
 #include "tools/grape/support/embedder.h"
 
+#include <algorithm>
+
 #include "tools/grape/support/failure.h"
 #include "tools/grape/support/json.h"
 #include "tools/grape/support/program.h"
@@ -52,6 +54,26 @@ std::vector<float> embed_passages(const std::string& embedder,
         }
         if (!is_valid) throw failure("the vectors must be arrays of numbers, with the same length");
     }
+    return out;
+}
+
+std::vector<double> rerank(const std::string& reranker, const std::string& question,
+                           const std::vector<std::string>& texts) {
+    const std::string input =
+        cat("{\"question\":", quote(question), ",\"texts\":[", join(texts, ",", quote), "]}\n");
+    const std::optional<std::string> output =
+        is_local_model(reranker)
+            ? run_program(python_words(cat("the model ", reranker), {"rerank", reranker}), input)
+            : run_in_shell(reranker, input);
+    if (!output) throw Failure(Exit::invalid, cat("--rerank: the program failed: ", reranker));
+    const base::Result<base::JsonValue> scores = base::parse_json(*output);
+    if (!scores.ok() || scores->items().size() != texts.size() ||
+        !std::ranges::all_of(scores->items(), &base::JsonValue::is_number)) {
+        throw Failure(Exit::invalid,
+                      "--rerank: the program must print a JSON array with one score for each text");
+    }
+    std::vector<double> out;
+    for (const base::JsonValue& each : scores->items()) out.push_back(each.as_real());
     return out;
 }
 

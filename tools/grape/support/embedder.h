@@ -1,5 +1,4 @@
-// Runs the program of the option --embedder, which computes the vectors of texts. Only for the
-// main thread.
+// Runs the models of the options --embedder and --rerank. Only for the main thread.
 #pragma once
 
 #include <string>
@@ -18,5 +17,10 @@ std::string embed(const std::string& embedder, const std::string& text);
 // Returns the dense vectors of texts to store, one after the other.
 std::vector<float> embed_passages(const std::string& embedder,
                                   const std::vector<std::string>& texts);
+
+// Returns a score for each text. `reranker` is a local model, or a shell command that reads
+// {"question": ..., "texts": [...]} and writes an array of numbers.
+std::vector<double> rerank(const std::string& reranker, const std::string& question,
+                           const std::vector<std::string>& texts);
 
 }  // namespace grape::cli::support

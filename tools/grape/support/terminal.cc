@@ -2,6 +2,8 @@
 
 #include <utf8proc.h>
 
+#include <algorithm>
+
 namespace grape::cli::support {
 namespace {
 
@@ -38,6 +40,18 @@ size_t display_width(std::string_view text) {
 std::string cut(std::string_view text, size_t columns) {
     if (fitting(text, columns) == text.size()) return std::string(text);
     return std::string(text.substr(0, fitting(text, columns - 1))) + "\u2026";
+}
+
+std::vector<std::string_view> wrapped(std::string_view text, size_t columns) {
+    std::vector<std::string_view> lines;
+    while (!text.empty()) {
+        size_t end = fitting(text, columns);
+        const size_t space = end == text.size() ? text.npos : text.rfind(' ', end);
+        if (space != text.npos && space > text.find_first_not_of(' ')) end = space;
+        lines.push_back(text.substr(0, end));
+        text.remove_prefix(std::min(text.find_first_not_of(' ', end), text.size()));
+    }
+    return lines;
 }
 
 }  // namespace grape::cli::support

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace grape::cli::support {
 
@@ -12,5 +13,8 @@ namespace grape::cli::support {
 size_t display_width(std::string_view text);
 // Returns the text if it takes at most `columns` columns, else its beginning with an ellipsis.
 std::string cut(std::string_view text, size_t columns);
+// Breaks the text into lines of at most `columns` columns, at spaces if possible. `columns` must be
+// at least 2.
+std::vector<std::string_view> wrapped(std::string_view text, size_t columns);
 
 }  // namespace grape::cli::support

@@ -112,9 +112,9 @@ NewCollection collection_for(requests::NamedVectors vectors, const syntax::Argum
 
 std::string text_index_for(const syntax::Arguments& arguments) {
     std::string out = R"({"type":"text","scoring":true)";
-    if (arguments.has("language"))
-        out += support::cat(",\"language\":", support::quote(arguments.text("language")));
-    return out + '}';
+    // A language chooses its own tokenizer. The default one cannot split Chinese, for example.
+    if (!arguments.has("language")) return out + R"(,"tokenizer":"multilingual"})";
+    return support::cat(out, ",\"language\":", support::quote(arguments.text("language")), "}");
 }
 
 support::Failure missing_field(const std::string& name, std::string_view what,
