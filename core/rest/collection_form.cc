@@ -133,6 +133,12 @@ JsonValue collection_result(const reply::CollectionInfo& info) {
         if (settings && request::shard_keys_in(*settings) != nullptr)
             take(*fields, request::kShardKeyField);
     }
+    // Qdrant's clients refuse unknown settings of vectors.
+    JsonValue models = JsonValue::make_object();
+    for (const request::VectorParams& each : info.config.vectors) {
+        if (!each.model.empty()) set_member(models, each.name, JsonValue::of_string(each.model));
+    }
+    if (!models.members().empty()) set_member(*out.find("grape"), "models", std::move(models));
     JsonValue warnings = warnings_of(info.config);
     if (!warnings.items().empty()) set_member(out, "warnings", std::move(warnings));
     // Writes are applied before they are acknowledged.

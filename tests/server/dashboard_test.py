@@ -13,6 +13,7 @@ from server_support import ROOT, Server, program
 
 sys.path.append(os.path.join(ROOT, "tests", "cluster"))
 from cluster_support import Cluster
+from provider_test import MODEL, Provider, start, upsert
 
 MARKUP = "<img src=x onerror=alert(1)>"
 LARGEST = 2**64 - 1
@@ -94,6 +95,22 @@ def payloads_are_columns_and_a_point_is_shown_whole(folder):
             assert page.column("#points", "…") == ["6 more"] and page.ids() == ["0123…abcdef"]
             page.click("#points td:last-child button")
             page.wait_for("#point dt", lambda names: len(names) == 30)
+
+
+def a_collection_with_a_model_takes_questions(folder):
+    notes = ["order 4471", "x", "a long note on something else"]
+    with Provider("openai") as provider, start(folder, provider) as server:
+        assert upsert(server, notes).result
+        for i, note in enumerate(notes):
+            assert server.send("POST", "/collections/c/points/payload", {"points": [i], "payload": {"t": note}}).result
+        with open_page(server, "#c") as page:
+            for query in ({"text": "4471", "model": MODEL}, {"ask": {"text": "4471", "model": MODEL, "field": "t"}}):
+                page.enter("#query", "4471")
+                found = server.send("POST", "/collections/c/points/query", {"query": query}).result["points"]
+                assert page.ids() == texts(*(each["id"] for each in found)) and "Best answers" in page.text("#caption")
+                assert [float(each) for each in page.column("#points", "Score")] == pytest.approx(
+                    [each["score"] for each in found], rel=0.01)
+                assert server.send("PUT", "/collections/c/index", {"field_name": "t", "field_schema": "text"}).result
 
 
 def words_are_ranked_by_any_text_index_and_filtered(folder):

@@ -21,7 +21,7 @@ export async function pathOf(name, options) {
   throw Object.assign(new Error(`Browsers remove "${name}" from URLs, so this collection needs an alias.`), { help });
 }
 
-// `dense` and `sparse` are Maps from the names of vectors to their settings.
+// `dense` and `sparse` are Maps from the names of vectors to their settings, and `models` to their models.
 export async function loadCollection(name, signal) {
   const path = await pathOf(name, { signal });
   const info = await request("GET", path, { signal });
@@ -30,6 +30,7 @@ export async function loadCollection(name, signal) {
     name, path, info,
     dense: new Map(typeof vectors.size === "number" ? [["", vectors]] : Object.entries(vectors)),
     sparse: new Map(Object.entries(sparse ?? {})),
+    models: new Map(Object.entries(info.grape.models ?? {})),
     textIndexes: Object.keys(indexes).filter((field) => indexes[field].data_type === "text").sort(),
   };
 }

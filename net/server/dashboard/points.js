@@ -9,11 +9,11 @@ import { showPoint } from "./point.js";
 import { runSearch } from "./search.js";
 
 const HINTS = { words: "words in the payload", vector: "0.1, 0.2, 0.3", example: "the id of a point",
-  id: "the id of a point" };
+  id: "the id of a point", question: "When does the ship sail?" };
 
 function showKind() {
   byId("query").placeholder = HINTS[byId("kind").value];
-  byId("field").hidden = byId("kind").value !== "words" || byId("field").length < 2;
+  byId("field").hidden = !["words", "question"].includes(byId("kind").value) || byId("field").length < 2;
 }
 
 // Runs before any request, so that a late reply cannot overwrite what the user is typing.
@@ -28,7 +28,14 @@ export function fillSearchForm({ kind, query = "", filter = "" }) {
 const readForm = () => ({ kind: byId("kind").value, query: byId("query").value.trim(),
   filter: byId("filter").value.trim(), field: byId("field").value, using: byId("using").value });
 
-function showChoices(collection, { field, using }) {
+function showChoices(collection, { kind, query, field, using }) {
+  const [withModel] = collection.models.keys();
+  byId("question").hidden = withModel === undefined;
+  if (withModel !== undefined && !kind && !query && byId("kind").value === "words") {
+    byId("kind").value = "question";
+    using ??= withModel;
+    field ??= collection.info.config.metadata?.text_field;
+  }
   const vectors = [...collection.dense.keys(), ...collection.sparse.keys()];
   showOptions(byId("using"), vectors.map((name) => [name, name || "unnamed"]), using);
   showOptions(byId("field"), collection.textIndexes.map((name) => [name, `in ${name}`]), field);

@@ -55,6 +55,12 @@ async function scanForWords(collection, filter, search, signal) {
   return { ...results, scanned };
 }
 
+function questionOf(collection, { query: text, field, using = "" }) {
+  const model = collection.models.get(using);
+  if (!model) throw new Error("A question needs a vector that has a model.");
+  return field ? { ask: { text, model, field } } : { text, model };
+}
+
 // Returns the points, a caption, the request (`path` and `body`), and the `offset` of the next page as `next`.
 export function runSearch(collection, search, signal) {
   const { kind, query, field } = search, filter = filterOf(search.filter), using = search.using || undefined;
@@ -64,6 +70,7 @@ export function runSearch(collection, search, signal) {
   if (kind === "id") return list("Point with this id", both(filter, { has_id: [idOf(query)] }));
   if (kind === "vector") return best("Nearest points", { query: vectorOf(query), using });
   if (kind === "example") return best(`Similar to ${query}`, { query: { nearest: idOf(query) }, using });
+  if (kind === "question") return best("Best answers", { query: questionOf(collection, search), using });
   if (field) return best(`Best matches in ${field}`, { query: { text: query }, using: field });
   return scanForWords(collection, filter, search, signal);
 }
