@@ -1,144 +1,141 @@
 #!/usr/bin/env python3
-"""Measures how well searches find relevant texts: nDCG@10 on the Cranfield collection.
+"""Measures how well searches find the texts that answer a question: nDCG@10, beside Chroma and LanceDB.
 
-usage: run.py [--folder FOLDER] [--parts dense,text,hybrid] [--model-folder FOLDER] [--vectors FILE]
-
-FOLDER has cran.all.1400.xml, cran.qry.xml and cranqrel.trec.txt: 1,400 abstracts, 225 questions and
-the abstracts that answer them. The parts search by embeddings, by BM25, and by both. The package bm25s
-ranks the same tokens with the same parameters, and should reach the same result as Grape.
+All get the same vectors and their default settings. Each set has two halves of questions: the constants of `ask` were
+chosen with one, and the other is for reports.
 """
 
+from __future__ import annotations
+
 import argparse
-import html
+import hashlib
 import math
-import os
-import re
 import tempfile
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any
 
-import bm25s
+import chromadb
 import grapedb
+import lancedb
 import numpy as np
-import Stemmer
-from bm25s.stopwords import STOPWORDS_EN
+import sets
 from grapedb.embedders import local_model
-from qdrant_client import models
 
-NAME, LIMIT, CANDIDATES = "abstracts", 10, 50
+LIMIT = 10
 MODEL = "Xenova/all-MiniLM-L6-v2"  # the model "local"
-K1, B = 1.2, 0.75
-# Payload fields, each with its own text index, and whether words are stemmed and stop words left out.
-FIELDS = {"words": False, "stems": True}
-FUSIONS = {"RRF, k = 2": models.FusionQuery(fusion=models.Fusion.RRF),
-           "RRF, k = 60": models.RrfQuery(rrf=models.Rrf(k=60)),
-           "DBSF": models.FusionQuery(fusion=models.Fusion.DBSF)}
+THRESHOLDS = (0.3, 0.4, 0.5)
+#: Takes a question and its vector, and returns the positions of the best texts.
+Search = Callable[[str, Any], list[int]]
 
 
-def read(folder, name):
-    with open(os.path.join(folder, name), encoding="utf-8") as file:
-        return file.read()
+def embed(texts: list[str], options: argparse.Namespace) -> Any:
+    """Computing vectors takes minutes, so they are kept."""
+    path = options.vectors / f"{hashlib.sha256(repr(texts).encode()).hexdigest()[:16]}.npy"
+    if not path.exists():
+        order = np.argsort([len(each) for each in texts])  # a batch is as slow as its longest text
+        model = local_model(MODEL, options.model_folder, pooling="mean")
+        parts = [[*model.embed([texts[i] for i in order[at:at + 16]])] for at in range(0, len(order), 16)]
+        path.parent.mkdir(parents=True, exist_ok=True)
+        np.save(path, np.concatenate(parts)[np.argsort(order)])
+    return np.load(path).astype(np.float32)
 
 
-def elements(text, name):
-    return [" ".join(html.unescape(inner).split())
-            for inner in re.findall(rf"<{name}>(.*?)</{name}>", text, re.S)]
+def chosen_sets(options: argparse.Namespace) -> Iterator[tuple[str, sets.Set, Any, Any]]:
+    """Yields the name, the set, and the vectors of its texts and questions."""
+    for name in options.sets.split(","):
+        if name == "demo":
+            vectors = (np.load(sets.DEMO / f"{each}.npy").astype(np.float32) for each in ("definitions", "queries"))
+            yield name, sets.demo(), next(vectors), next(vectors)
+        elif name == "cranfield" and not options.folder.is_dir():
+            print(f"cranfield: left out, because {options.folder} does not exist; see --folder")
+        else:
+            data = (sets.cranfield(options.folder) if name == "cranfield" else sets.names() if name == "names" else
+                    sets.faq(options.faq / name.removeprefix("faq-")))
+            yield name, data, embed(data.texts, options), embed(data.questions, options)
 
 
-def load(folder):
-    """Returns the texts by number, the questions, and the set of relevant texts of each question."""
-    documents = read(folder, "cran.all.1400.xml")
-    texts = dict(zip(map(int, elements(documents, "docno")), elements(documents, "text"), strict=True))
-    questions = elements(read(folder, "cran.qry.xml"), "title")
-    relevant = [set() for _ in questions]
-    for line in read(folder, "cranqrel.trec.txt").splitlines():
-        question, _, document, grade = map(int, line.split())
-        if grade > 0:
-            relevant[question - 1].add(document)
-    return texts, questions, relevant
+def fill_grape(folder: Path, data: sets.Set, vectors: Any) -> grapedb.Collection:
+    points = grapedb.open(folder / "grape").create_collection("texts", vectors.shape[1], model="m", text_field="text")
+    points.upsert(range(len(vectors)), vectors, [{"text": each} for each in data.texts])
+    return points
 
 
-def ndcg(found, relevant):
+def ask(points: grapedb.Collection, question: str, vector: Any) -> Any:
+    """Sends the query of Collection.ask(), with a given vector."""
+    return points.search({"ask": {"text": question, "vector": vector.tolist()}}, LIMIT, payload=False)
+
+
+def searches_of(points: grapedb.Collection) -> dict[str, Search]:
+    def ids(hits: Any) -> list[int]:
+        return [each.id for each in hits]
+
+    return {"meaning": lambda _, vector: ids(points.search(vector, LIMIT)),
+            "words": lambda question, _: ids(points.search(text={"text": question}, limit=LIMIT)),
+            "ranks": lambda question, vector: ids(points.search(vector, LIMIT, text={"text": question})),
+            "ask": lambda question, vector: ids(ask(points, question, vector))}
+
+
+def chroma(folder: Path, data: sets.Set, vectors: Any) -> Search:
+    """The embedded Chroma ranks only by vectors."""
+    client = chromadb.PersistentClient(folder / "chroma", chromadb.Settings(anonymized_telemetry=False))
+    texts = client.create_collection("texts", embedding_function=None)
+    for at in range(0, len(vectors), 5000):
+        part = vectors[at:at + 5000]
+        texts.add([str(at + i) for i in range(len(part))], part, documents=data.texts[at:at + 5000])
+    return lambda _, vector: [int(each) for each in texts.query([vector], n_results=LIMIT)["ids"][0]]
+
+
+def lance(folder: Path, data: sets.Set, vectors: Any) -> Search:
+    rows = [{"id": i, "text": text, "vector": vectors[i]} for i, text in enumerate(data.texts)]
+    table = lancedb.connect(folder / "lance").create_table("texts", rows)
+    table.create_index("text", config=lancedb.index.FTS())
+    # Quotation marks would ask for a phrase.
+    return lambda question, vector: [each["id"] for each in table.search(query_type="hybrid").vector(vector).text(
+        question.replace('"', " ")).limit(LIMIT).to_list()]
+
+
+def ndcg(found: list[int], relevant: set[int]) -> float:
     gain = sum(1 / math.log2(place + 2) for place, one in enumerate(found[:LIMIT]) if one in relevant)
     return gain / sum(1 / math.log2(place + 2) for place in range(min(LIMIT, len(relevant))))
 
 
-def report(name, search, questions, relevant):
-    """Prints the mean of a search function over all questions that have relevant texts."""
-    scores = [ndcg(search(number), wanted) for number, wanted in enumerate(relevant) if wanted]
-    print(f"{name:<34} {sum(scores) / len(scores):.4f}   {len(scores)} questions", flush=True)
+def parse_options() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
+    parser.add_argument("--sets", default="demo,cranfield,names,faq-de,faq-ru,faq-zh-cn", help="which to measure")
+    parser.add_argument("--half", choices=["report", "tuning"], default="report", help="of the questions")
+    parser.add_argument("--folder", type=Path, default="build/data/cranfield",
+                        help="has cran.all.1400.xml, cran.qry.xml and cranqrel.trec.txt")
+    parser.add_argument("--faq", type=Path, default="build/data/faq", help="has a folder for each language")
+    parser.add_argument("--model-folder", help=f"has the ONNX files of {MODEL}")
+    parser.add_argument("--vectors", type=Path, default="build/data/relevance", help="keeps the vectors")
+    return parser.parse_args()
 
 
-def tokens(text, stemmed):
-    words = re.findall(r"[^\W_]+", text.lower())
-    if stemmed:
-        words = Stemmer.Stemmer("english").stemWords([word for word in words if word not in STOPWORDS_EN])
-    return words
-
-
-def reference(texts, questions, stemmed):
-    """Returns a search function of bm25s."""
-    ids = list(texts)
-    ranker = bm25s.BM25(method="lucene", k1=K1, b=B)
-    ranker.index([tokens(text, stemmed) for text in texts.values()], show_progress=False)
-
-    def search(number):
-        query = list(dict.fromkeys(tokens(questions[number], stemmed)))
-        places, _ = ranker.retrieve([query], k=LIMIT, show_progress=False)
-        return [ids[place] for place in places[0]]
-    return search
-
-
-def embed(texts, questions, options):
-    """Returns the vectors of the texts and of the questions. Computing them takes minutes."""
-    if options.vectors and os.path.exists(options.vectors):
-        vectors = np.load(options.vectors)
-    else:
-        model = local_model(MODEL, options.model_folder, pooling="mean")
-        vectors = np.array([*model.embed(texts), *model.query_embed(questions)])
-        if options.vectors:
-            np.save(options.vectors, vectors)
-    return vectors[:len(texts)].tolist(), vectors[len(texts):].tolist()
-
-
-def index_texts(client):
-    for field, stemmed in FIELDS.items():
-        more = {"stemmer": models.SnowballParams(type="snowball", language="english"),
-                "stopwords": models.StopwordsSet(custom=list(STOPWORDS_EN))} if stemmed else {}
-        client.create_payload_index(NAME, field, models.TextIndexParams(
-            type="text", tokenizer="word", lowercase=True, scoring=True, **more))
-
-
-def main():
-    parser = argparse.ArgumentParser(description="Measures nDCG@10 on the Cranfield collection.")
-    parser.add_argument("--folder", default="build/data/cranfield", help="folder of the collection (default: %(default)s)")
-    parser.add_argument("--parts", default="dense,text,hybrid", help="default: %(default)s")
-    parser.add_argument("--model-folder", help=f"folder with the ONNX files of {MODEL}")
-    parser.add_argument("--vectors", metavar="FILE.npy", help="keep the embeddings there for later runs")
-    options = parser.parse_args()
-    parts = options.parts.split(",")
-    texts, questions, relevant = load(options.folder)
-    vectors, asked = embed(list(texts.values()), questions, options)
-    with tempfile.TemporaryDirectory() as folder:
-        client = grapedb.qdrant_client(os.path.join(folder, "grape"))
-        client.create_collection(NAME, models.VectorParams(size=len(asked[0]), distance=models.Distance.COSINE))
-        client.upsert(NAME, models.Batch(ids=list(texts), vectors=vectors, payloads=[
-            dict.fromkeys(FIELDS, text) for text in texts.values()]))
-
-        def search(**query):
-            return [point.id for point in client.query_points(NAME, limit=LIMIT, **query).points]
-
-        if "dense" in parts:
-            report("dense", lambda number: search(query=asked[number]), questions, relevant)
-        if {"text", "hybrid"} & set(parts):
-            index_texts(client)
-        for field, stemmed in FIELDS.items() if "text" in parts else ():
-            report(f"text, {field}", lambda number: search(
-                query=models.TextQuery(text=questions[number]), using=field), questions, relevant)
-            report(f"text, {field}, by bm25s", reference(texts, questions, stemmed), questions, relevant)
-        for name, fusion in FUSIONS.items() if "hybrid" in parts else ():
-            report(f"hybrid, {name}", lambda number: search(query=fusion, prefetch=[
-                models.Prefetch(query=models.TextQuery(text=questions[number]), using="stems", limit=CANDIDATES),
-                models.Prefetch(query=asked[number], limit=CANDIDATES)]), questions, relevant)
-        client.close()
+def main() -> None:
+    options = parse_options()
+    chosen, rows, notes = list(chosen_sets(options)), [], []
+    for name, data, vectors, asked in chosen:
+        half = [i for i, wanted in enumerate(data.relevant) if wanted and i % 2 == (options.half == "report")]
+        with tempfile.TemporaryDirectory() as folder:
+            points = fill_grape(Path(folder), data, vectors)
+            searches = searches_of(points) | {"Chroma": chroma(Path(folder), data, vectors),
+                                              "LanceDB": lance(Path(folder), data, vectors)}
+            if not rows:
+                print(f"{'set':<10} questions", *(f"{each:>8}" for each in searches))
+            rows.append([np.mean([ndcg(search(data.questions[i], asked[i]), data.relevant[i]) for i in half])
+                         for search in searches.values()])
+            print(f"{name:<10} {len(half):9}", *(f"{each:8.3f}" for each in rows[-1]), flush=True)
+            # The English sets have different subjects, so they do not answer each other's questions.
+            others = [pair for other in chosen if other[0] != name and not other[0].startswith("faq")
+                      for pair in zip(other[1].questions[:100], other[3], strict=False)]
+            if others and not name.startswith("faq"):
+                own = np.array([ask(points, data.questions[i], asked[i])[0].score for i in half])
+                foreign = np.array([ask(points, *each)[0].score for each in others])
+                notes.append(f"{name:<10} " + "   ".join(
+                    f"{each}: {np.mean(own >= each):4.0%} {np.mean(foreign >= each):4.0%}" for each in THRESHOLDS))
+    print(f"{'mean':<20}", *(f"{each:8.3f}" for each in np.mean(rows, axis=0)))
+    print("\nQuestions with a result above a threshold: those of the set, and those of other sets", *notes, sep="\n")
 
 
 if __name__ == "__main__":

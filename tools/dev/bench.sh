@@ -86,6 +86,15 @@ install_relevance_peers() {
 
 # `./dev bench relevance --folder FOLDER`
 bench_relevance() {
+    local work
+    if [ ! -d "$BUILD/data/faq" ]; then
+        work=$(mktemp -d)
+        (cd "$work" && apt-get download -qq debian-faq-{de,ru,zh-cn} && for each in ./*.deb; do dpkg -x "$each" .; done) ||
+            fail "apt-get could not download the translations of debian-faq"
+        mkdir -p "$BUILD/data"
+        mv "$work/usr/share/doc/debian/FAQ" "$BUILD/data/faq"
+        rm -rf "$work"
+    fi
     run_with_wheel relevance "$@"
 }
 

@@ -68,8 +68,8 @@ usage: ./dev COMMAND [OPTION...]
   bench python         compare the Python package with those of other embedded databases
   bench sqlite         compare the plugin for SQLite with sqlite-vec
   bench url            compare the CPU time of searches through a URL with that of qdrant-client
-  bench relevance --folder FOLDER
-                       measure how well searches by text and by vectors find relevant texts
+  bench relevance [--folder FOLDER] [--half tuning]
+                       compare how well questions are answered with Chroma and LanceDB
   bench cluster [cost] measure requests, failover and idle shards in a cluster of three processes, or
                        its CPU time next to that of a single server
   bench cluster migration [--points N] [--graphs]
