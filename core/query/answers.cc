@@ -76,7 +76,7 @@ std::vector<Hit> rank_answers(const AnswerSearches& searches, float weight,
     const auto evidence = [usual](double score) { return score * score / (usual * usual); };
     const double unlisted = words.size() == kAnswerSample ? evidence(words.back().score) : 0;
     const double factor = double{weight} * kBonusUnits * blindness_of(searches) * scale.unit;
-    for (const Hit& hit : words) {
+    for (const Hit& hit : weight == 0 ? std::span<const Hit>() : std::span(words)) {
         // A point without a vector is like the last one of the sample.
         scores.emplace(hit.row, scale.last).first->second +=
             factor * (evidence(hit.score) - unlisted);

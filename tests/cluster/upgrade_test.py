@@ -29,8 +29,9 @@ def use_everywhere(cluster, name):
             assert other.send("GET", own).result["points_count"] == 9
             assert all(len(other.send("POST", f"{own}/points/query", each).result["points"]) == 9 for each in SEARCHES)
             if any(other is cluster[each] for each in cluster.nodes.keys() - cluster.old):
-                asked = {"query": {"ask": {"text": "a Word", "vector": [1, 2], "field": "text"}}}
-                assert len(other.send("POST", f"{own}/points/query", asked).result["points"]) == 9
+                asked = {"query": {"ask": {"text": "a Word", "vector": [1, 2]}}}
+                reply = other.send("POST", f"{own}/points/query", asked)
+                assert b"finish the upgrade" in reply.body or len(reply.result["points"]) == 9
             assert other.send("POST", f"{own}/points/payload?wait=true", {"points": [99], "payload": {}}).status == 404
             assert other.send("PUT", own, {"vectors": {}}).status == 409
 

@@ -34,6 +34,7 @@ def ask(notes, question, limit=10, vector=(1, 0), weight=None, field=None, **opt
     ("Когда же он отходит?", "Паром уходит в девять.", "Когда же он проснётся.", "near"),
     ("What is wrong with order ax-4471?", "Order AX-4417 is late.", "The lid of AX-4471 has a crack.", "far"),
     ("What did Okonkwo say?", "The guest spoke of rain.", "Okonkwo wants a refund.", "far"),
+    ("invoice Ben", "The guest pays.", "Ben repairs boats.", "far"),
     ("Who is Ben?", "The guest is a doctor.", "Ben repairs boats.", "far"),
     ("Что сказал Оконкво?", "Гость говорил о дожде.", "Оконкво хочет вернуть деньги.", "far"),
     ("订单ZM900怎么了", "货物迟到。", "ZM900的盖子裂开。", "far"),
@@ -101,7 +102,7 @@ def test_works_in_groups_and_prefetches_and_without_vectors():
     notes.upsert([1000], {"": [None]}, [{"text": "part 4471", "n": 9}])
     query = {"ask": {"text": f"{words[0]} 4471", "vector": [1, 0, 0, 0, 0, 0]}}
     best = ids(notes.search(query, 5))
-    assert best[0] == 1000
+    assert best[0] == 1000 and 1000 not in ids(notes.search({"ask": query["ask"] | {"weight": 0}}, 500))
     assert ids(notes.search({"formula": "$score"}, 5, prefetch={"query": query, "limit": 5})) == best
     groups = notes.search_groups(query, "n", size=40, limit=8)
     assert groups[0].hits[0].id == 1000 and sorted(len(each.hits) for each in groups) == [1, *[40] * 7]

@@ -111,6 +111,12 @@ def a_collection_with_a_model_takes_questions(folder):
                 assert [float(each) for each in page.column("#points", "Score")] == pytest.approx(
                     [each["score"] for each in found], rel=0.01)
                 assert server.send("PUT", "/collections/c/index", {"field_name": "t", "field_schema": "text"}).result
+            create(server, "d", [{"id": 7, "vector": [1, 1], "payload": {"t": "oak"}}],
+                   vectors={"size": 2, "distance": "Dot", "model": "elsewhere"})
+            assert server.send("PUT", "/collections/d/index", {"field_name": "t", "field_schema": "text"}).result
+        with open_page(server, "#d") as page:
+            page.enter("#query", "oak")
+            assert page.ids() == ["7"] and "no embedder is registered" in page.text("#caption")
 
 
 def words_are_ranked_by_any_text_index_and_filtered(folder):

@@ -243,6 +243,8 @@ Status CollectionCheck::check_search(const Search& search, bool has_tenant, uint
     }
     if (search.prefetch.empty())
         read_tokens_ += std::max<uint64_t>(examples.vectors, 1) + conditions;
+    // A question also searches by words.
+    if (std::holds_alternative<request::Question>(search.query)) read_tokens_ += 1 + conditions;
     const auto* formula = std::get_if<request::FormulaQuery>(&search.query);
     if (formula != nullptr && !mode_.unindexed_filtering_retrieve) {
         GRAPE_TRY(require_indexes(collection_, *formula->expression));

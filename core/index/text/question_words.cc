@@ -69,7 +69,9 @@ std::string common_words_in(std::string_view question, std::span<const std::stri
             found.append(word).append(" ");
             ++count;
         });
-        if (count < most || (count == most && list.language != "english")) continue;
+        // One short word of Latin letters, such as "Ben" or "door", is in some list by chance.
+        const bool is_chance = count == 1 && count_characters(found) == found.size();
+        if (count < most || (list.language != "english" && (count == most || is_chance))) continue;
         most = count;
         best = std::move(found);
     }

@@ -243,6 +243,7 @@ Result<Found> fuse(const Sharded& shards, const QueryPoints& request,
 }
 
 Result<Found> answer(const Sharded& shards, QueryPoints request) {
+    if (shards.catalogue().format < 5) return needs_upgrade();
     const auto& question = std::get<request::Question>(request.query);
     request.prefetch =
         engine::read::searches_for(question, request, request.offset + request.limit);

@@ -58,8 +58,6 @@ inline constexpr size_t grape::net::cluster::kSizeInFormat4<grape::request::Poin
 template <>
 inline constexpr size_t grape::net::cluster::kSizeInFormat4<grape::request::SparseData> = 3;
 template <>
-inline constexpr size_t grape::net::cluster::kSizeInFormat4<grape::request::TextRanking> = 3;
-template <>
 inline constexpr size_t
     grape::net::cluster::kSizeInFormat4<grape::reply::CollectionInfo::GraphInfo> = 7;
 
@@ -190,6 +188,25 @@ template <>
 struct grape::net::cluster::Form<grape::reply::ReplyMemory> {
     static void write(Writer&, const reply::ReplyMemory&) {}
     static void read(Reader&, reply::ReplyMemory&) {}
+};
+
+// These are the bytes of a plain struct.
+template <>
+struct grape::net::cluster::Form<grape::request::Question> {
+    static constexpr uint64_t kMembers = 4;
+
+    static void write(Writer& out, const request::Question& question) {
+        out.is_unreadable |= out.format < 5;
+        const auto& [example, text, field, weight] = question;
+        out.put_all(kMembers, example, text, field, weight);
+    }
+    static void read(Reader& in, request::Question& question) {
+        if (in.take<uint64_t>() != kMembers) return in.bytes.fail();
+        in.get(question.example);
+        in.get(question.text);
+        in.get(question.field);
+        in.get(question.weight);
+    }
 };
 
 namespace grape::net::cluster::host {

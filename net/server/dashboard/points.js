@@ -34,7 +34,8 @@ function showChoices(collection, { kind, query, field, using }) {
   if (withModel !== undefined && !kind && !query && byId("kind").value === "words") {
     byId("kind").value = "question";
     using ??= withModel;
-    field ??= collection.info.config.metadata?.text_field;
+    const known = collection.info.config.metadata?.text_field;
+    field ??= collection.textIndexes.find((path) => path === known || path === `"${known}"`);
   }
   const vectors = [...collection.dense.keys(), ...collection.sparse.keys()];
   showOptions(byId("using"), vectors.map((name) => [name, name || "unnamed"]), using);

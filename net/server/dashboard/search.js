@@ -70,7 +70,13 @@ export function runSearch(collection, search, signal) {
   if (kind === "id") return list("Point with this id", both(filter, { has_id: [idOf(query)] }));
   if (kind === "vector") return best("Nearest points", { query: vectorOf(query), using });
   if (kind === "example") return best(`Similar to ${query}`, { query: { nearest: idOf(query) }, using });
-  if (kind === "question") return best("Best answers", { query: questionOf(collection, search), using });
-  if (field) return best(`Best matches in ${field}`, { query: { text: query }, using: field });
-  return scanForWords(collection, filter, search, signal);
+  const byWords = (caption) => best(caption, { query: { text: query }, using: field });
+  if (kind === "question") {
+    // Only a program may have the model.
+    return best("Best answers", { query: questionOf(collection, search), using }).catch((error) => {
+      if (error.status !== 400 || !field) throw error;
+      return byWords(`${error.message}. Best matches by words in ${field}`);
+    });
+  }
+  return field ? byWords(`Best matches in ${field}`) : scanForWords(collection, filter, search, signal);
 }

@@ -315,15 +315,16 @@ def search_reranks_with_a_program(folder):
 
 def search_shows_whole_passages_with_their_places(folder):
     make(folder)
-    long = "The ferry leaves at nine and is back by noon.\r\n\tSee \x1b[31m" + "\u6e21" * 20
+    long = "The ferry leaves at nine and is back by noon.\r\n\n\tSee \x1b[31m" + "\u6e21" * 20
     payloads = [{"file": "a/\x1btravel.md", "line": 7, "heading": "Boats", "text": long},
                 {"file": "b.pdf", "page": 3, "text": "Bread"}]
-    points = [{"id": i, "vector": [1, i, 0], "payload": each} for i, each in enumerate(payloads)]
+    points = [{"id": i, "vector": [1, i, 0], "payload": each | {"hash": "1", "folder": "a"}}
+              for i, each in enumerate(payloads)]
     grape(folder, "import", "db", "c", write_lines(folder, points))
     search = ["search", "db", "c", "--vector", "1,0,0"]
     lines = on_terminal(folder, *search, columns=30)
     assert "\x1b" not in "".join(lines) and lines[0].endswith("travel.md:7  Boats  (0.00)")
-    assert lines[1:3] == ["    The ferry leaves at nine", "    and is back by noon."]
+    assert lines[1:4] == ["    The ferry leaves at nine", "    and is back by noon.", ""]
     assert "".join(lines).count("\u6e21") == 20 and max(each.count("\u6e21") for each in lines) <= 13
     assert lines[-3] == "" and lines[-2].startswith("b.pdf, page 3  (") and lines[-1] == "    Bread"
     assert on_terminal(folder, *search, "--payload", "file")[0].split() == ["score", "id", "file"]

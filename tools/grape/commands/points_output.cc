@@ -122,8 +122,8 @@ bool are_passages(const std::vector<Json>& points) {
     return std::ranges::all_of(points, [](const Json& point) {
         const Json payload = point["payload"];
         return payload["file"].is(base::JsonKind::string) &&
-               payload["text"].is(base::JsonKind::string) &&
-               (payload.find("line") || payload.find("page") || payload.find("hash"));
+               payload["text"].is(base::JsonKind::string) && payload.find("hash") &&
+               payload.find("folder");
     });
 }
 
@@ -139,6 +139,7 @@ void print_passages(const std::vector<Json>& points, support::Output& out) {
         std::ranges::replace(text, '\t', ' ');
         for (const std::string& line : support::split(text, '\n')) {
             const std::string shown = base::printable(line);
+            if (shown.empty()) out.line("");
             for (const std::string_view part : support::wrapped(shown, columns))
                 out.line(support::cat(kIndent, part));
         }

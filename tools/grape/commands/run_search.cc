@@ -34,7 +34,12 @@ uint64_t candidates_of(const syntax::Arguments& arguments) {
 // Returns the page of the points with their new scores, as a JSON array.
 std::string reranked(const syntax::Arguments& arguments, const std::vector<support::Json>& points,
                      requests::Session& session) {
-    const std::string field = requests::field_to_rank(arguments, false, session);
+    std::string field = requests::field_to_rank(arguments, true, session);
+    if (field.empty()) {
+        const support::Json config = session.on_collection("get_collection")["config"];
+        const std::optional<support::Json> known = config["metadata"].find("text_field");
+        field = known ? requests::path_of_key(known->text()) : "text";
+    }
     std::vector<std::string> texts;
     bool has_text = false;
     for (const support::Json& point : points) {

@@ -58,8 +58,8 @@ std::string vector_by_own_model(const syntax::Arguments& arguments, Session& ses
     support::Json params = session.on_collection("get_collection")["config"]["params"]["vectors"];
     if (arguments.has("using")) params = params[arguments.text("using")];
     const std::string model = params["model"].text();
-    const bool is_usable =
-        support::is_local_model(model) && support::has_python() && !arguments.has("field");
+    const bool is_usable = support::is_local_model(model) && support::has_python() &&
+                           (!arguments.has("field") || arguments.has("weight"));
     return is_usable ? support::embed(model, arguments.text("text")) : "null";
 }
 
