@@ -203,7 +203,7 @@ std::shared_ptr<Regions::Process> Regions::process_of(NodeId id) {
     std::shared_ptr<Process>& process = processes_[id];
     if (process == nullptr || process->start != world_.starts_of(id)) {
         const auto now_ms = [&world = world_] { return world.now_ms(); };
-        process.reset(new Process{id, world_.starts_of(id), repair::OwnTasks(now_ms)});
+        process = std::make_shared<Process>(id, world_.starts_of(id), now_ms);
     }
     return process;
 }

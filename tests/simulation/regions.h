@@ -29,8 +29,11 @@ class Regions {
     class Steps;
     // What a node has only in its memory.
     struct Process {
-        NodeId id = 0;
-        uint64_t start = 0;
+        Process(NodeId node, uint64_t starts, std::function<uint64_t()> now_ms)
+            : id(node), start(starts), tasks(std::move(now_ms)) {}
+
+        NodeId id;
+        uint64_t start;
         cluster::repair::OwnTasks tasks;
         cluster::repair::RepairTimes times = {};
         bool is_cleaning = false;
