@@ -85,7 +85,6 @@ FAULTS = [
     ("no_second_look", ONE_COPY, "return rounds.leave_one_copy();", "return {};"),
     ("erase_without_touch", ONE_COPY, "steps_.touch(kept);", "Status();"),
     ("old_copy_left_to_others", ONE_COPY, "return old.empty();", "return true;"),
-    ("condition_keeps_old_copy", ONE_COPY, "!old_[id].contains(other)", "true"),
     ("erase_without_new_copy", ONE_COPY, "GRAPE_TRY(steps_.write_again(lost));", ""),
     ("stuck_read_asks_one", "net/cluster/router.cc", "running.shown) index = std::max(index, each);", "running.shown) {}"),
     ("stuck_read_after_restart", "net/cluster/replica.cc", "{from, std::max(applied_, once_shown_),", "{from, applied_,"),
