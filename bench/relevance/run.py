@@ -20,7 +20,7 @@ import grapedb
 import lancedb
 import numpy as np
 import sets
-from grapedb.embedders import local_model
+from grapedb.embedders import as_function, local_model
 
 LIMIT = 10
 MODEL = "Xenova/all-MiniLM-L6-v2"  # the model "local"
@@ -35,7 +35,8 @@ def embed(texts: list[str], options: argparse.Namespace) -> Any:
     if not path.exists():
         order = np.argsort([len(each) for each in texts])  # a batch is as slow as its longest text
         model = local_model(MODEL, options.model_folder, pooling="mean")
-        parts = [[*model.embed([texts[i] for i in order[at:at + 16]])] for at in range(0, len(order), 16)]
+        embed_batch = as_function(model)
+        parts = [embed_batch([texts[i] for i in order[at:at + 16]], False) for at in range(0, len(order), 16)]
         path.parent.mkdir(parents=True, exist_ok=True)
         np.save(path, np.concatenate(parts)[np.argsort(order)])
     return np.load(path).astype(np.float32)
@@ -114,7 +115,8 @@ def parse_options() -> argparse.Namespace:
 
 def main() -> None:
     options = parse_options()
-    chosen, rows, notes = list(chosen_sets(options)), [], []
+    chosen, notes = list(chosen_sets(options)), []
+    rows: list[list[Any]] = []
     for name, data, vectors, asked in chosen:
         half = [i for i, wanted in enumerate(data.relevant) if wanted and i % 2 == (options.half == "report")]
         with tempfile.TemporaryDirectory() as folder:
