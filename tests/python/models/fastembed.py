@@ -24,6 +24,7 @@ class TextCrossEncoder:
         return (np.float32(len(each)) for each in texts)
 
 
+sys.modules["fastembed.rerank"] = types.SimpleNamespace()
 sys.modules["fastembed.rerank.cross_encoder"] = types.SimpleNamespace(TextCrossEncoder=TextCrossEncoder)
 
 
