@@ -59,7 +59,7 @@ double blindness_of(const AnswerSearches& searches) {
 
 std::vector<Hit> rank_answers(const AnswerSearches& searches, float weight,
                               const index::RowOrder& order) {
-    // Chosen with `./dev bench relevance --half tuning`.
+    // Check changes of these constants with `./dev bench relevance --half tuning`.
     constexpr double kBonusUnits = 0.9, kChanceScore = 4;
     const std::vector<Hit>& words = searches.by_words.hits;
     GRAPE_DCHECK(words.size() <= kAnswerSample && !searches.by_words.lower_is_better);
@@ -77,7 +77,7 @@ std::vector<Hit> rank_answers(const AnswerSearches& searches, float weight,
     const double unlisted = words.size() == kAnswerSample ? evidence(words.back().score) : 0;
     const double factor = double{weight} * kBonusUnits * blindness_of(searches) * scale.unit;
     for (const Hit& hit : weight == 0 ? std::span<const Hit>() : std::span(words)) {
-        // A point without a vector is like the last one of the sample.
+        // A point without a vector gets the lowest similarity of the sample.
         scores.emplace(hit.row, scale.last).first->second +=
             factor * (evidence(hit.score) - unlisted);
     }

@@ -6,8 +6,8 @@
 
 namespace grape::query {
 
-// So many results of each search describe what is usual for a question. Only so many points get a
-// bonus for their words, so scores do not depend on the limit.
+// The number of results of each search that the statistics use, and of points that get a bonus for
+// their words. It is fixed, so that scores do not depend on the limit.
 inline constexpr uint64_t kAnswerSample = 100;
 
 struct AnswerSearches {

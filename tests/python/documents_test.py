@@ -247,7 +247,7 @@ def test_bad_documents_are_named_and_keep_their_passages():
     assert fields(found["part.pdf"], "page", "text") == [(2, "new")] and "from page 1," in warnings["part.pdf"]
 
 
-@pytest.mark.skipif(sys.platform != "linux", reason="only Linux limits the memory")
+@pytest.mark.skipif(sys.platform != "linux", reason="the reader has a memory limit only on Linux (docs/import.md)")
 def test_a_file_that_ends_the_reader_does_not_end_the_import():
     packer = zlib.compressobj(wbits=-15)
     megabyte = packer.compress(b" " * 2**20) + packer.flush(zlib.Z_FULL_FLUSH)

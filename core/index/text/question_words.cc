@@ -11,7 +11,7 @@
 namespace grape::index::text {
 namespace {
 
-// Calls `visit` with each longest part of the text whose characters all belong.
+// Calls `visit` with each run of characters for which `belongs` returns true.
 void for_each_run(std::string_view text, bool (*belongs)(char32_t),
                   const std::function<void(std::string_view)>& visit) {
     size_t begin = 0;
@@ -51,7 +51,8 @@ std::string names_in(std::string_view question) {
     return out;
 }
 
-// Terms can be stems or lack accents, and scripts without spaces have no other words.
+// Looks up both the words and the terms: terms can be stems or lack accents, but only they split
+// scripts without spaces.
 std::string common_words_in(std::string_view question, std::span<const std::string> terms) {
     std::vector<std::string> words(terms.begin(), terms.end());
     for_each_run(
@@ -94,7 +95,7 @@ std::vector<WordRole> roles_in_question(std::string_view question, const Tokeniz
         }
     };
     assign(names_in(question), WordRole::name);
-    // Titles have capitals everywhere.
+    // Stop words override names, because a question in title case capitalises them too.
     assign(common_words_in(question, terms), WordRole::common);
     return out;
 }

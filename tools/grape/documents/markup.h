@@ -1,6 +1,6 @@
-// Finds the headings in Markdown and other plain text, and leaves out what is not text: front
-// matter, comments, HTML tags, the targets of links, and embedded files. The time is linear in the
-// size of the text. Thread-safe: no shared state.
+// Finds the headings in Markdown and other plain text. Removes front matter, comments, HTML tags,
+// link targets and embedded files. The time is linear in the size of the text. Thread-safe: no
+// shared state.
 #pragma once
 
 #include <string_view>
