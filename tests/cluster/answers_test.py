@@ -54,6 +54,7 @@ def a_paused_node_uses_the_present_aliases_and_shard_keys(folder):
         assert (status, cluster[1].count("a"), cluster[1].count("b")) == (200, 1, 3)
         counted = send_after_pause(node, lambda: point_to("a"), "POST", "/collections/live/points/count", {})
         assert counted == (200, {"count": 1})
+        assert send_after_pause(node, lambda: cluster[1].fill("new"), "GET", "/collections/new/cluster", None)[0] == 200
         status, found = send_after_pause(node, lambda: add_key(7), "POST", POINTS, {"ids": [7]})
         assert status == 200 and len(found) == 1
         named = {"ids": [8], "shard_key": 8}

@@ -296,7 +296,13 @@ std::optional<rest::HttpReply> run_cluster_route(Host& host, const rest::Match& 
         return changed ? std::optional(reply_true(*changed)) : std::nullopt;
     }
     if (match.route->result != rest::ResultForm::shards) return std::nullopt;
-    return reply_with(describe_shards(*host.view(), std::string(match.part("collection_name"))));
+    const std::string name(match.part("collection_name"));
+    // A node that has just started may not know the collection yet.
+    if (!host.view()->catalogue->resolve(name).ok()) {
+        const Status latest = host.latest_catalogue(net::cluster::gateway::kUnavailableMs).status();
+        if (!latest.ok()) return reply_with(latest);
+    }
+    return reply_with(describe_shards(*host.view(), name));
 }
 
 std::string cluster_metrics(const net::cluster::host::Host& host) {
