@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "net/cluster/repair/one_copy.h"
 #include "tests/simulation/fiber.h"
 
 namespace grape::simulation {
@@ -16,6 +15,7 @@ using payload::PointId;
 namespace {
 
 constexpr uint64_t kPoints = 3, kJanitorPauseMs = 500, kJanitorTimeoutMs = 15'000;
+constexpr uint64_t kLateMs = 9000;  // what a repair waits for, less the drift of clocks
 
 }  // namespace
 
@@ -173,6 +173,7 @@ Status Regions::Steps::delete_extra_copies(const std::string&, const Ids& ids) {
 Status Regions::Steps::upsert(const repair::Targets& targets, uint64_t value) {
     const std::string name = kPlaced;
     value_ = value;
+    regions_.begin_ms_[value] = world().now_ms();
     GRAPE_ASSIGN(const auto catalogue, latest_catalogue());
     std::vector<PointId> ids;
     for (const auto& [id, region] : targets) ids.push_back(id);
@@ -182,11 +183,13 @@ Status Regions::Steps::upsert(const repair::Targets& targets, uint64_t value) {
         ticket = own_tasks().add(value << 32, name);
         GRAPE_TRY(change_catalogue(cluster::SetTask{*ticket, {process_->id, name}}));
     }
+    regions_.unsettled_[value] = {*ticket, targets, process_};
     Status done = write(PointCommand::Kind::put, parts_of(targets, value));
     if (done.ok()) {
         done = repair::delete_old_copies(*this,
                                          {name, std::move(noted), targets, world().chance(300)});
     }
+    if (done.ok()) regions_.unsettled_.erase(value);
     if (!done.ok()) own_tasks().fail(ticket, ids);
     return done;
 }
@@ -208,8 +211,28 @@ std::shared_ptr<Regions::Process> Regions::process_of(NodeId id) {
     return process;
 }
 
+// Later upserts and repairs would hide a forgotten copy before the end of the run.
+void Regions::check_extra_copies() {
+    std::erase_if(unsettled_, [this](const auto& each) {
+        const Process& process = *each.second.process;
+        const bool is_alive =
+            world_.node(process.id) != nullptr && process.start == world_.starts_of(process.id);
+        return !world_.catalogue()->tasks.contains(each.second.task) &&
+               !(is_alive && process.tasks.contains(each.second.task));
+    });
+    for (const uint64_t point : written_) {
+        const auto has_point = [point](const auto& each) {
+            return each.second.targets.contains(PointId::number(point));
+        };
+        require(values_of(point).size() == 1 || written_late_.contains(point) ||
+                    std::ranges::any_of(unsettled_, has_point),
+                "point ", point, " is in several regions, and no task is left to repair it");
+    }
+}
+
 void Regions::run_janitors() {
     if (has_finished_) return;
+    check_extra_copies();
     world_.after(0, kJanitorPauseMs, [this] { run_janitors(); });
     for (const NodeId id : world_.machines()) {
         if (world_.node(id) == nullptr) continue;
@@ -260,7 +283,13 @@ std::vector<uint64_t> Regions::values_of(uint64_t point) const {
 }
 
 void Regions::note_applied(cluster::GroupId group, const Points& points) {
-    shards_[group] = points;
+    const Points before = std::exchange(shards_[group], points);
+    for (const auto& [point, copy] : points) {
+        const bool is_new = !before.contains(point) || before.at(point).value != copy.value;
+        if (is_new && world_.now_ms() >= begin_ms_.at(copy.value) + kLateMs)
+            written_late_.insert(point);
+    }
+    std::erase_if(written_late_, [this](uint64_t point) { return values_of(point).size() == 1; });
     for (const auto& [point, copy] : points) written_.insert(point);
     for (const uint64_t point : written_)
         require(!values_of(point).empty(), "point ", point, " has lost its last copy");

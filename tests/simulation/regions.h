@@ -2,10 +2,12 @@
 // all nodes. Both run the code of net/cluster/repair on fibers. Each region has one shard.
 //
 // Checks that no point is ever without a copy, that an acknowledged upsert leaves no copy of one
-// that was acknowledged before it began, and that each point ends up with one copy.
+// that was acknowledged before it began, that a task is responsible for each extra copy, and that
+// each point ends up with one copy.
 #pragma once
 
 #include "net/cluster/repair/clean_up.h"
+#include "net/cluster/repair/one_copy.h"
 #include "tests/simulation/world.h"
 
 namespace grape::simulation {
@@ -39,6 +41,14 @@ class Regions {
         bool is_cleaning = false;
     };
 
+    // An upsert that has begun to write, and has not succeeded.
+    struct Unsettled {
+        uint64_t task = 0;
+        cluster::repair::Targets targets;
+        std::shared_ptr<Process> process;
+    };
+
+    void check_extra_copies();
     std::shared_ptr<Process> process_of(NodeId id);
     void run_janitors();
     void note_applied(cluster::GroupId group, const Points& points);
@@ -54,6 +64,10 @@ class Regions {
     std::map<cluster::GroupId, Points> shards_;            // after their last committed entries
     std::map<uint64_t, std::set<uint64_t>> acknowledged_;  // the values, by point
     std::set<uint64_t> written_;                           // the points that have had a copy
+    std::map<uint64_t, uint64_t> begin_ms_;                // of the upserts, by value
+    std::map<uint64_t, Unsettled> unsettled_;              // by value
+    std::set<uint64_t>
+        written_late_;  // points; docs/known-issues.md says that they can keep two copies
     std::shared_ptr<bool> running_ = std::make_shared<bool>();  // each upsert has a copy
 };
 
