@@ -26,7 +26,7 @@ Status SendRequest::run(shared::Runner& runner) {
     decoded.memory = runner.hold_memory();
     if (shortcut == nullptr || !shortcut(decoded))
         GRAPE_TRY(decode(message, MessageLife::outlives_request, decoded));
-    GRAPE_ASSIGN(const bool is_ready, texts.fill(decoded.request.body, runner, decoded.memory));
+    GRAPE_ASSIGN(const bool is_ready, texts.fill(decoded.request, runner, decoded.memory));
     if (!is_ready) return {};
     GRAPE_ASSIGN(const reply::Reply result, runner.execute(decoded.request));
     return with_reply ? encode_or_say_done(result, message.encoding, reply.get()) : Status();
@@ -35,7 +35,7 @@ Status SendRequest::run(shared::Runner& runner) {
 base::Result<bool> SendRequest::compute_vectors() {
     Decoded decoded;
     GRAPE_TRY(decode(message, MessageLife::outlives_request, decoded));
-    GRAPE_TRY(texts.compute(decoded.request.body));
+    GRAPE_TRY(texts.compute(decoded.request));
     return true;
 }
 

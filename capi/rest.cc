@@ -43,7 +43,7 @@ Status CallRest::run(shared::Runner& runner) {
     const Message message{GRAPE_JSON, body, body_bytes, nullptr, 0};
     GRAPE_TRY(memory.grow(decoded_bytes(message, MessageLife::outlives_request), "request"));
     const auto execute = [&](request::Request&& request) -> Result<reply::Reply> {
-        GRAPE_ASSIGN(const bool is_ready, texts.fill(request.body, runner, memory));
+        GRAPE_ASSIGN(const bool is_ready, texts.fill(request, runner, memory));
         if (!is_ready) return Status::make_cancelled("not run");
         return runner.execute(request);
     };
@@ -58,7 +58,7 @@ Status CallRest::run(shared::Runner& runner) {
 Result<bool> CallRest::compute_vectors() {
     Status computed;
     const auto compute = [&](request::Request&& request) -> Result<reply::Reply> {
-        computed = texts.compute(request.body);
+        computed = texts.compute(request);
         return computed.ok() ? Status::make_cancelled("not run") : computed;
     };
     rest::HttpReply answer = rest::respond(http_request(*this), {compute, nullptr});

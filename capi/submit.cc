@@ -136,7 +136,7 @@ class SubmittedRequest final : public base::ThreadPool::Task {
         shared::Stopper stopper(session_, &is_cancelled_);
         TextVectors texts{&models_, &stopper};
         shared::LocalRunner runner(*session_.database(), {}, nullptr);
-        GRAPE_TRY(texts.fill(decoded_->request.body, runner, decoded_->memory).status());
+        GRAPE_TRY(texts.fill(decoded_->request, runner, decoded_->memory).status());
         GRAPE_ASSIGN(const reply::Reply reply,
                      session_.database()->execute(decoded_->request, &is_cancelled_,
                                                   !is_read_ || is_slow_ ? &stopper : nullptr));

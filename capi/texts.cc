@@ -18,22 +18,29 @@ uint64_t bytes_of(const embed::Vector& vector) {
 
 }  // namespace
 
-embed::CheckStop TextVectors::check_stop_for(const request::RequestBody& body) {
+embed::CheckStop TextVectors::check_stop_for(const request::Request& request) {
     if (stopper == nullptr) return [] { return Status(); };
-    if (request::is_read(request::kind_of(body))) stopper->stop_at_closing();
-    return [this] { return stopped = stopper->check(); };
+    if (engine::is_read(request)) {
+        stopper->stop_at_closing();
+        stopper->stop_after(request.timeout_s);
+    }
+    return [this] {
+        Status status = stopper->check();
+        if (!stopper->is_late()) stopped = status;  // a timeout is an answer, also in REST
+        return status;
+    };
 }
 
-Status TextVectors::compute(request::RequestBody& body) {
-    GRAPE_ASSIGN(vectors, embed::Documents(body).embed(*models, check_stop_for(body)));
+Status TextVectors::compute(request::Request& request) {
+    GRAPE_ASSIGN(vectors, embed::Documents(request.body).embed(*models, check_stop_for(request)));
     return {};
 }
 
-Result<bool> TextVectors::fill(request::RequestBody& body, shared::Runner& runner,
+Result<bool> TextVectors::fill(request::Request& request, shared::Runner& runner,
                                base::MemoryHold& memory) {
-    embed::Documents documents(body);
+    embed::Documents documents(request.body);
     if (documents.empty()) return true;
-    const embed::CheckStop check_stop = check_stop_for(body);
+    const embed::CheckStop check_stop = check_stop_for(request);
     if (vectors.empty()) {
         if (models == nullptr) {
             are_missing = !runner.computes(documents);

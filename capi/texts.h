@@ -22,10 +22,10 @@ struct TextVectors {
     base::Status stopped = {};  // why the work on the texts has ended early
 
     // Computes the vectors of the request's texts.
-    base::Status compute(request::RequestBody& body);
+    base::Status compute(request::Request& request);
     // Replaces the texts by their vectors, unless the runner will. Returns false and sets
     // `are_missing` if they have to be computed in another process.
-    base::Result<bool> fill(request::RequestBody& body, shared::Runner& runner,
+    base::Result<bool> fill(request::Request& request, shared::Runner& runner,
                             base::MemoryHold& memory);
 
     void arguments(shared::Writer& out) const;
@@ -33,7 +33,7 @@ struct TextVectors {
     void results(auto& wire) { wire.number(are_missing); }
 
   private:
-    embed::CheckStop check_stop_for(const request::RequestBody& body);
+    embed::CheckStop check_stop_for(const request::Request& request);
 };
 
 // Runs a call whose request can contain texts. The call has a member `texts`, and a function

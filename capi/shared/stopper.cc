@@ -59,7 +59,18 @@ Status Stopper::check_time() {
     return is_interrupted ? Status::make_cancelled("the call was interrupted") : Status();
 }
 
+void Stopper::stop_after(uint64_t timeout_s) {
+    if (timeout_s_ == 0 && timeout_s != 0) read_begin_us_ = base::Clock::system().monotonic_us();
+    if (timeout_s_ == 0) timeout_s_ = timeout_s;
+}
+
 Status Stopper::check() {
+    if (reason_.ok() && timeout_s_ != 0 &&
+        (base::Clock::system().monotonic_us() - read_begin_us_) / 1'000'000 >= timeout_s_) {
+        is_late_ = true;
+        reason_ = Status::make_cancelled("the request took longer than its timeout of ", timeout_s_,
+                                         " s");
+    }
     if (reason_.ok() && stops_at_closing_ && session_.stops_reads())
         reason_ = Status::make_closed("the database is being closed");
     if (reason_.ok())

@@ -27,6 +27,9 @@ class Stopper final : public index::Interrupt {
 
     // For a read with texts. The engine, which ends reads at closing, does not have it yet.
     void stop_at_closing() { stops_at_closing_ = true; }
+    // For the same read: its `timeout` includes the time of its embedder. 0: none.
+    void stop_after(uint64_t timeout_s);
+    bool is_late() const { return is_late_; }
     bool can_stop() const { return token_ != nullptr || cancelled_ != nullptr; }
     base::Status check() override;
 
@@ -39,7 +42,8 @@ class Stopper final : public index::Interrupt {
     const grape_stop* const token_;
     const std::atomic<bool>* const cancelled_;
     uint64_t begin_us_ = 0, polled_us_ = 0;
-    bool stops_at_closing_ = false;
+    uint64_t timeout_s_ = 0, read_begin_us_ = 0;
+    bool stops_at_closing_ = false, is_late_ = false;
     base::Status reason_;
 };
 

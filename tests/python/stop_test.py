@@ -176,6 +176,15 @@ def test_closing_stops_the_embedder_of_a_search():
         assert isinstance(search.exception(), grapedb.ClosedError)
 
 
+def test_the_timeout_of_a_read_includes_its_embedder():
+    with grapedb.open(":memory:") as db:
+        db.register_embedder("m", until_stopped(threading.Event()))
+        db.create_collection("c", dim=1)
+        search = {"collection_name": "c", "query": {"text": "a", "model": "m"}}
+        with pytest.raises(grapedb.CancelledError, match="timeout of 1 s"):
+            db.request({"query_points": search | {"timeout": 1}})
+
+
 def test_cancelling_a_task_ends_the_pauses_of_a_provider(monkeypatch):
     def post(*_):
         started.set()
