@@ -78,12 +78,12 @@ class TextEmbedding:
 """
 
 
-def serve_models(folder: str, fastembed: str) -> Server:
+def serve_models(folder: str, fastembed: str, **settings: int) -> Server:
     serve = install(folder, "grape", "grape-server", *(each for each in os.listdir(built("GRAPE_PACKAGE"))
                                                        if each.endswith((".py", ".so"))))
     pathlib.Path(folder, "fastembed.py").write_text(fastembed)
     os.environ["FASTEMBED_CACHE_PATH"] = folder
-    server = Server(folder, command=serve, service__max_workers=1)
+    server = Server(folder, command=serve, service__max_workers=1, **settings)
     for name, model in [("local", "local"), ("local2", "local:e5-small")]:
         vectors = {"size": 3, "distance": "Manhattan", "model": model}
         assert server.send("PUT", f"/collections/{name}", {"vectors": vectors}).result
@@ -126,6 +126,13 @@ def the_server_runs_local_models(folder: str) -> None:
         process = int(server.send("GET", "/collections/local/points/0").result["vector"][2])
         assert os.path.exists(f"/proc/{process}") and "loading" not in server.log()
     assert not os.path.exists(f"/proc/{process}")
+
+
+def a_model_that_hangs_is_started_again(folder: str) -> None:
+    with serve_models(folder, FASTEMBED, embedder__timeout_sec=2) as server:
+        wait_until(lambda: ask(server, "a").status == 200)
+        assert ask(server, "wait").status == 503
+        wait_until(lambda: ask(server, "a").status == 200)
 
 
 def a_server_without_fastembed_names_the_remedy(folder: str) -> None:

@@ -44,6 +44,7 @@ def final_answers():
             ((429, {}, saying("Daily limit reached")), "quota is used up"),
             (USED_UP, "quota is used up"),
             (TOO_LARGE, "Request too large"),
+            ((400, {}, saying("API key not valid. Please pass a valid one.")), "^(?!.*refuses a text).*key not valid"),
             ((404, {}, saying(f"the model is unknown to {KEY}, pull it first")), "404.*is unknown to.*pull it first")]
 
 

@@ -41,6 +41,8 @@ RULES: list[tuple[str, dict[str, Value]]] = [
      {"answer_bytes_max": 256 << 20, "kept_bytes_max": 128 << 20}),
     ("A batch is halved after these statuses, and after 429 with one of these phrases.",
      {"refusals": (400, 413, 422), "too_large_phrases": ("request too large", "must be reduced")}),
+    ("Gemini refuses a key with 400 and one of these phrases.",
+     {"key_phrases": ("api_key_invalid", "api key not valid", "api key expired")}),
     ("Pauses double from the first to the longest. All pauses for one batch have a limit too.",
      {"first_pause_ms": 500, "pause_ms_max": 30_000, "batch_pauses_ms_max": 300_000}),
     ("Repetitions after 429. Their pauses add up to more than a minute, the usual period of a limit.",

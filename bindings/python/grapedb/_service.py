@@ -52,6 +52,8 @@ KEPT_BYTES_MAX = 134217728
 # A batch is halved after these statuses, and after 429 with one of these phrases.
 REFUSALS = (400, 413, 422)
 TOO_LARGE_PHRASES = ("request too large", "must be reduced")
+# Gemini refuses a key with 400 and one of these phrases.
+KEY_PHRASES = ("api_key_invalid", "api key not valid", "api key expired")
 # Pauses double from the first to the longest. All pauses for one batch have a limit too.
 FIRST_PAUSE_MS = 500
 PAUSE_MS_MAX = 30000
@@ -290,6 +292,8 @@ def _judge(status: int, headers: Message, body: bytes) -> _Failure:
     if status < 400:
         return _Failure("permanent", f"status {status}: the redirect to {headers['Location']} is not followed")
     problem, text = f"status {status}: {text}", text.lower()
+    if status == 400 and any(each in text for each in KEY_PHRASES):
+        return _Failure("permanent", problem)
     if status in REFUSALS or (status == 429 and any(each in text for each in TOO_LARGE_PHRASES)):
         return _Failure("refused", problem)
     if status not in (408, 429) and status < 500:

@@ -126,7 +126,8 @@ def _serve() -> None:
             try:
                 answer = json.dumps(as_function(built_in(model))(texts, are_queries).tolist(), allow_nan=False)
             except Exception as error:  # each package has its own kinds of errors
-                kind = "invalid" if isinstance(error, ImportError | InvalidError) else "failed"
+                is_unknown = isinstance(error, ValueError) and "is not supported" in str(error)  # fastembed's words
+                kind = "invalid" if is_unknown or isinstance(error, ImportError | InvalidError) else "failed"
                 parts = [str(error) or type(error).__name__, *getattr(error, "__notes__", [])]
                 answer = json.dumps({kind: "; ".join(parts).encode(errors="replace").decode()})
             answers.write(answer.encode() + b"\n")

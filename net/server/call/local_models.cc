@@ -134,6 +134,7 @@ void LocalModels::end_process() {
     process_ = 0;
     unsent_.clear();
     received_.clear();
+    loaded_models_.clear();
     owes_answer_ = false;
 }
 
@@ -169,23 +170,34 @@ Result<std::string> LocalModels::ask(std::span<const std::string_view> batch,
     out.end_array().end_array();
     request += '\n';
 
-    Turn turn(*this, call.role);
-    while (!turn.try_to_take()) GRAPE_TRY(call.check_stop());
     const base::Clock& clock = base::Clock::system();
-    const uint64_t end_us = clock.monotonic_us() + settings_.embedder_timeout_s * 1'000'000;
+    const uint64_t timeout_us = settings_.embedder_timeout_s * 1'000'000;
+    uint64_t end_us = clock.monotonic_us() + timeout_us;
     const embed::CheckStop check_stop = [&] {
         if (clock.monotonic_us() < end_us) return call.check_stop();
         return Status::make_busy(
-            "has not answered within embedder.timeout_sec, and may still be "
-            "downloading; try again");
+            "has not answered within embedder.timeout_sec; a model may still be downloading, so "
+            "try again");
     };
+    // A search also counts its wait for the others.
+    Turn turn(*this, call.role);
+    while (!turn.try_to_take())
+        GRAPE_TRY(call.role == embed::Role::query ? check_stop() : call.check_stop());
+    if (call.role != embed::Role::query) end_us = clock.monotonic_us() + timeout_us;
+    // A model that has answered before needs no download, so it hangs.
+    if (owes_answer_ && loaded_models_.contains(asked_model_) &&
+        clock.monotonic_us() >= asked_us_ + timeout_us)
+        end_process();
     GRAPE_TRY(receive(check_stop).status());
     // An idle process may have been killed, so a second one gets a chance.
     for (int attempt = 0; attempt < 2; ++attempt) {
         if (process_ == 0) GRAPE_TRY(start_process());
         unsent_ = request;
+        asked_model_ = call.model;
+        asked_us_ = clock.monotonic_us();
         owes_answer_ = true;
         GRAPE_ASSIGN(std::string answer, receive(check_stop));
+        if (answer.starts_with('[')) loaded_models_.insert(call.model);
         if (!answer.empty()) return answer;
     }
     return Status::make_busy(

@@ -8,6 +8,7 @@
 #include <sys/types.h>
 
 #include <list>
+#include <set>
 #include <span>
 #include <string>
 
@@ -47,6 +48,9 @@ class LocalModels {
     // A stopped call leaves its request to the next one, so that a download can go on.
     std::string unsent_, received_;
     bool owes_answer_ = false;
+    std::string asked_model_;
+    uint64_t asked_us_ = 0;
+    std::set<std::string> loaded_models_;  // the process has answered for them
 
     base::Mutex mutex_;
     base::Condition turn_ended_;

@@ -210,7 +210,7 @@ Status Provider::pause_after(const http_client::Response& response, const Provid
     if (answer.kind == permanent) {
         // The operator can replace a key, or pay. But a missing model must not look like an outage.
         const bool may_pass =
-            !response.failure.ok() || (response.status >= 401 && response.status <= 403);
+            !response.failure.ok() || (response.status >= 400 && response.status <= 403);
         return may_pass ? give_up() : Status(base::Code::invalid, describe(response));
     }
     int& count = answer.kind == limited ? attempts.limited : attempts.transient;

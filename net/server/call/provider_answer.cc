@@ -111,8 +111,6 @@ ProviderAnswer judge_answer(const http_client::Response& response, const WaitHea
     using enum ProviderAnswer::Kind;
     if (!response.failure.ok()) return {response.is_network_failure ? transient : permanent, -1};
     const int status = response.status;
-    if (std::ranges::count(rules::kRefusals, status) != 0) return {refused, -1};
-    if (status != 408 && status != 429 && status < 500) return {permanent, -1};
     std::string body = response.body.substr(0, kExaminedBytesMax);
     for (char& each : body)
         each = each >= 'A' && each <= 'Z' ? static_cast<char>(each | 0x20) : each;
@@ -120,6 +118,9 @@ ProviderAnswer judge_answer(const http_client::Response& response, const WaitHea
         return std::ranges::any_of(
             phrases, [&](std::string_view each) { return body.find(each) != body.npos; });
     };
+    if (status == 400 && has_any(rules::kKeyPhrases)) return {permanent, -1};
+    if (std::ranges::count(rules::kRefusals, status) != 0) return {refused, -1};
+    if (status != 408 && status != 429 && status < 500) return {permanent, -1};
     const int64_t wait_ms = std::max(headers.wait_ms(response), wait_ms_in(body));
     if (status != 429) return {transient, wait_ms};
     if (has_any(rules::kTooLargePhrases)) return {refused, -1};

@@ -30,6 +30,8 @@ inline constexpr int64_t kKeptBytesMax = 134217728;
 // A batch is halved after these statuses, and after 429 with one of these phrases.
 inline constexpr int64_t kRefusals[] = {400, 413, 422};
 inline constexpr std::string_view kTooLargePhrases[] = {"request too large", "must be reduced"};
+// Gemini refuses a key with 400 and one of these phrases.
+inline constexpr std::string_view kKeyPhrases[] = {"api_key_invalid", "api key not valid", "api key expired"};
 // Pauses double from the first to the longest. All pauses for one batch have a limit too.
 inline constexpr int64_t kFirstPauseMs = 500;
 inline constexpr int64_t kPauseMsMax = 30000;
