@@ -271,3 +271,34 @@ def test_a_missing_package_is_named_with_its_files():
                                 "d.docx": docx(paragraph("d")), "e.txt": "café".encode("cp1252")})
     assert {name: each[0]["text"] for name, each in found.items()} == {"c.html": "c", "d.docx": "d", "e.txt": "café"}
     assert "grapedb[documents]" in warnings["a.pdf"] and "grapedb[documents]" in warnings["b.txt"]
+
+
+def test_numbers_and_units_keep_their_meaning():
+    raised = '<w:r><w:rPr><w:vertAlign w:val="superscript"/></w:rPr><w:t>{}</w:t></w:r>'.format
+    more = (raised("1") + raised("2") + run_of(" ") + '<w:r><w:sym w:font="Symbol" w:char="F06D"/></w:r>' + run_of("m")
+            + raised("2") + f'{run_of(" ")}<w:f><w:num>{run_of("1")}</w:num><w:den>{run_of("2")}</w:den></w:f>')
+    page = "10<sup>12</sup> \u03bcm<sup>2</sup> "
+    found, _ = imported({"a.docx": docx(paragraph("10", more=more)), "a.md": page + "1/2",
+                         "a.html": page + "<math><mfrac><mn>1</mn><mn>2</mn></mfrac></math>",
+                         "a.xhtml": '<?xml version="1.0"?><p><![CDATA[10^12 \u03bcm2]]> 1/2</p>'})
+    assert [each[0]["text"] for each in found.values()] == ["10^12 \u03bcm2 1/2"] * 4
+
+
+def test_lines_of_a_pdf_that_only_resemble_running_heads_stay():
+    body = drawn(*(f"line {i} of the text" for i in range(9)), y=600)
+    turned = "0 1 -1 0 612 0 cm\n" + drawn("first", "second", "Needs approval", "fourth", "last", y=500)
+    found, warnings = imported({
+        "flats.pdf": pdf([drawn(f"Apartment {12 + i}") + body + drawn(f"Status: {each}", y=100)
+                          for i, each in enumerate(["open", "open", "paid", "open"])]),
+        "turned.pdf": pdf([turned.replace("first", f"first{'s' * i}").replace("last", f"last{'s' * i}")
+                           for i in range(3)]),
+        "marker.pdf": pdf([body + drawn("x", y=20, size=0.01)])})
+    texts = {name: " ".join(each["text"] for each in payloads) for name, payloads in found.items()}
+    assert texts["flats.pdf"].count("Apartment") == texts["flats.pdf"].count("Status") == 4
+    assert texts["turned.pdf"].count("Needs approval") == 3 and "line 8" in texts["marker.pdf"] and not warnings
+
+
+def test_a_scan_with_a_stamp_gets_a_warning():
+    picture = "q 600 0 0 700 0 0 cm BI /W 1 /H 1 /BPC 8 /CS /G ID x EI Q\n"
+    found, warnings = imported({"a.pdf": pdf([picture + drawn("Scanned with a phone")])})
+    assert found["a.pdf"][0]["text"] == "Scanned with a phone" and "may need OCR" in warnings["a.pdf"]

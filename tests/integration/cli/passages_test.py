@@ -235,3 +235,29 @@ def passages_of_version_0_4_count_as_unchanged(folder):
     write(folder, "d/b.md", "new")
     run(folder, "d")
     assert texts(folder) == ["old", "old", "new"]
+
+
+def text_that_only_resembles_markup_stays(folder):
+    for i, (content, wanted) in enumerate([
+            ("<script-name> runs.\n\nkept\n\n</script>\n", "<script-name> runs.\n\nkept"),
+            ('<svg class="icon" />kept <svg></svg>\n', "kept"),
+            ("---\n\nDate: Monday\n\nWe buy the ferry.\n\n---\n", "We buy the ferry."),
+            ("Speakers:\n[Alice]: Agreed.\n", "[Alice]: Agreed."),
+            ("See [1](who measured it twice).\n", "measured it twice"),
+            ("---\ndescription: >\n  two\n  lines\nn: 1\n---\n", "two lines")]):
+        assert wanted in "".join(each[2] for each in passages(folder, f"{i}.md", content)), content
+
+
+def a_link_does_not_hide_the_folder_that_it_names(folder):
+    put(folder, {"a/v2/x.md": "new"})
+    os.symlink("v2", f"{folder}/a/latest")
+    assert listed(folder, "a") == listed(folder, "a", "--include", "v2/") == ["a/v2/x.md"]
+    assert listed(folder, "a", "--include", "latest/") == ["a/latest/x.md"]
+
+
+def imports_of_a_folder_and_its_parts_share_their_files(folder):
+    put(folder, {"b/sub/n.md": "gone", "b/sub/m.md": "stays", "b/node_modules/p.md": "chosen"})
+    run(folder, "b/sub", "b/node_modules")
+    os.remove(f"{folder}/b/sub/n.md")
+    done = run(folder, "b", "--json").json()
+    assert (done["changed_files"], done["deleted_files"], texts(folder)) == (0, 1, ["chosen", "stays"])

@@ -111,7 +111,7 @@ class DocumentImport {
             if (seen_.insert(path).second)
                 plan_file(source, path, old.empty() ? nullptr : &old.mapped());
         }
-        plan_missing(listing, stored);
+        plan_missing(source.folder, listing, stored);
         if (source.names.empty()) name_left_out(source.folder, listing);
     }
 
@@ -209,25 +209,32 @@ class DocumentImport {
     StoredFiles read_stored(const DocumentSource& source, const std::vector<std::string>& paths,
                             requests::Session& session) {
         const std::string origin = transfer::absolute_folder(source.folder);
-        const std::string condition =
+        // The import of a folder above or below this one may have stored some of its files.
+        const std::string conditions =
             source.names.empty()
-                ? cat(R"("folder","match":{"value":)", quote(source.folder))
-                : cat(R"("file","match":{"any":[)", support::join(paths, ",", quote), "]");
+                ? cat(R"({"key":"folder","match":{"value":)", quote(source.folder),
+                      R"(}},{"key":"file","match":{"prefix":)", quote(source.folder + '/'), "}}")
+                : cat(R"({"key":"file","match":{"any":[)", support::join(paths, ",", quote), "]}}");
         StoredFiles out;
         std::string from = "null";
         do {
             const support::Json page = session.on_collection(
                 "scroll_points",
                 cat(R"("with_payload":["file","hash","folder","origin"],"limit":10000,"offset":)",
-                    from, R"(,"filter":{"must":[{"key":)", condition,
-                    R"(}}],"must_not":[{"is_empty":{"key":"hash"}},{"is_empty":{"key":"folder"}}]})"));
+                    from, R"(,"filter":{"should":[)", conditions,
+                    R"(],"must_not":[{"is_empty":{"key":"hash"}},{"is_empty":{"key":"folder"}}]})"));
             for (const support::Json& point : page["points"].elements()) {
                 const support::Json payload = point["payload"];
                 const Stored file{payload["hash"].text(), payload["folder"].text(),
                                   payload["origin"].text()};
                 if (file.folder == source.folder && file.origin != origin)
                     moved_.insert(file.folder);
-                out[payload["file"].text()] = file;
+                const std::string path = payload["file"].text();
+                const bool is_here = file.folder == source.folder || !source.names.empty() ||
+                                     (path.starts_with(file.folder) &&
+                                      file.origin + path.substr(file.folder.size()) ==
+                                          origin + path.substr(source.folder.size()));
+                if (is_here) out[path] = file;
             }
             from = page["next_page_offset"].raw();
         } while (from != "null");
@@ -253,7 +260,8 @@ class DocumentImport {
     }
 
     // Decides about the stored files that are not among the documents.
-    void plan_missing(const documents::Listing& listing, const StoredFiles& stored) {
+    void plan_missing(const std::string& folder, const documents::Listing& listing,
+                      const StoredFiles& stored) {
         std::set<std::string> unreadable, unread(listing.others.begin(), listing.others.end()),
             unwanted(listing.ignored.begin(), listing.ignored.end());
         unread.insert(listing.unselected.begin(), listing.unselected.end());
@@ -269,6 +277,8 @@ class DocumentImport {
         std::vector<std::string> kept, dropped;
         for (const auto& [path, file] : stored) {
             if (covers(unreadable, path) || seen_.contains(path)) continue;
+            const bool is_left_out = covers(unread, path) || covers(unwanted, path);
+            if (is_left_out && file.folder != folder) continue;  // another import has chosen it
             if (covers(unread, path)) {
                 kept.push_back(path);
                 continue;

@@ -90,6 +90,13 @@ size_t InlineMarkup::read_target(std::string_view text) {
         if (text[size] == '(') ++depth;
         if (text[size] == ')') --depth;
     }
+    // Only a title may follow the target, so `[1](who measured it)` is text.
+    const std::string_view target = support::trimmed(text.substr(2, size - 3));
+    const size_t space = target.find(' ');
+    if (space != target.npos && target.find_first_of("\"'</.=") == target.npos) {
+        budget_ -= std::min(budget_, size);
+        return 0;
+    }
     budget_ -= std::min(budget_, out_.size() - open);
     const size_t picture = open > 0 && out_[open - 1] == '!' ? 1 : 0;
     out_.erase(open - picture, 1 + picture);
@@ -103,6 +110,11 @@ size_t InlineMarkup::read_tag(std::string_view text, std::string_view rest) {
     const bool begins_line = out_.size() < 80 && support::trimmed(out_).empty();
     for (const auto& [opener, closer] : kHidden) {
         if (!text.starts_with(opener) || missing_.contains(closer)) continue;
+        if (opener != "<!--") {
+            const std::string_view tag = text.substr(0, text.substr(0, 1000).find('>'));
+            if (tag.size() > opener.size() && tag[opener.size()] > ' ') return 0;  // <script-name>
+            if (tag.ends_with('/')) return std::min(tag.size() + 1, text.size());
+        }
         if (text.find(closer, opener.size()) == text.npos) {
             budget_ -= std::min(budget_, text.size());
             const std::string_view next = begins_line ? rest : rest.substr(0, 1000);
@@ -123,6 +135,10 @@ size_t InlineMarkup::read_tag(std::string_view text, std::string_view rest) {
     // Attributes have values, unlike the words in "if a<b and b>c".
     const std::string_view tag = text.substr(0, end);
     if (is_inline && tag.find(' ') != tag.npos && tag.find('=') == tag.npos) return 0;
+    // 10<sup>3</sup> is not 103.
+    if (tag == "<sup" && !out_.empty() && out_.back() >= '0' && out_.back() <= '9' &&
+        text.substr(end + 1, 1).find_first_of("0123456789+-") == 0)
+        out_ += '^';
     if (!is_inline && !out_.empty() && out_.back() != ' ') out_ += ' ';
     return end + 1;
 }

@@ -55,6 +55,7 @@ class Lister {
         for (size_t i = 0; i + 1 < folders.size(); ++i)
             read_rules(folders[i], folders.back().substr(folders[i].size() + 1) + '/', 0);
         add_folder("", selection.included.empty());
+        follow_links();
     }
 
     // Whether the rules ignore any file in the root, whatever its name.
@@ -71,6 +72,29 @@ class Lister {
         size_t cut = 0;
         bool begins_repository = false;
     };
+
+    // A symbolic link to a folder.
+    struct Link {
+        std::string prefix;
+        bool is_included = false;
+        std::vector<Rules> rules;
+    };
+
+    // Links come last, so that a folder that has both keeps its own name.
+    void follow_links() {
+        std::vector<Rules> of_root = rules_;
+        for (size_t i = 0; i < links_.size(); ++i) {
+            Link link = std::move(links_[i]);
+            rules_ = std::move(link.rules);
+            try {
+                add_folder(link.prefix, link.is_included);
+            } catch (const support::Failure& failure) {
+                link.prefix.pop_back();
+                listing.unreadable.push_back({cat(root_, '/', link.prefix), failure.message()});
+            }
+        }
+        rules_ = std::move(of_root);
+    }
 
     void read_rules(const std::string& folder, const std::string& prefix, size_t cut) {
         constexpr uint64_t kRulesBytesMax = 1u << 20;
@@ -115,7 +139,7 @@ class Lister {
         if (error == 0) error = open_input(path, handle, attributes);
         if (error != 0) throw support::system_failure("cannot read", path, error);
         handle.reset();
-        if (!visited_.emplace(attributes.device, attributes.number).second) return;
+        if (!visited_.emplace(attributes.device, attributes.number, is_included).second) return;
         std::ranges::sort(names);
         read_rules(path, "", prefix.size());
         for (const std::string& name : names) {
@@ -143,6 +167,11 @@ class Lister {
         if (is_ignored(relative, is_folder)) return listing.ignored.push_back(path);
         if (error != 0) throw support::system_failure("cannot read", path, error);
         const std::optional<bool> is_named = selection_.included.match(relative, is_folder);
+        Attributes own;
+        if (is_folder &&
+            read_attributes({base::system::kNoHandle, path.c_str()}, own, false) == 0 &&
+            own.kind != attributes.kind)
+            return links_.push_back({relative + '/', is_named.value_or(is_included), rules_});
         if (is_folder) return add_folder(relative + '/', is_named.value_or(is_included));
         if (!is_named.value_or(is_included)) return listing.unselected.push_back(path);
         if (!is_named && !kind_of(name)) return listing.others.push_back(path);
@@ -157,7 +186,8 @@ class Lister {
     const Selection& selection_;
     std::optional<Attributes> database_;
     std::vector<Rules> rules_;  // of the current folder and those above it, the outermost first
-    std::set<std::pair<uint64_t, uint64_t>> visited_;
+    std::set<std::tuple<uint64_t, uint64_t, bool>> visited_;  // and whether it was included
+    std::vector<Link> links_;
 };
 
 }  // namespace

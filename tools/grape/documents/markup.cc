@@ -47,14 +47,15 @@ std::string_view key_of(std::string_view line) {
 }
 
 // Whether the line defines the target of links, as in `[name]: https://example.com "Title"`.
-bool defines_link(std::string_view line) {
+// Within a paragraph, `[Alice]: Agreed.` does not.
+bool defines_link(std::string_view line, bool begins_paragraph) {
     const size_t end = line.find(']');
     if (!line.starts_with('[') || line.starts_with("[^") || end == line.npos ||
         !line.substr(end).starts_with("]:"))
         return false;
     const std::string_view target = trimmed(line.substr(end + 2));
     const size_t space = target.find(' ');
-    return target.substr(0, space).find_first_of("/#.") != target.npos &&
+    return target.substr(0, space).find_first_of(begins_paragraph ? "/#." : "/#") != target.npos &&
            (space == target.npos || run_of(target.substr(space + 1), "\"'(") != 0);
 }
 
@@ -96,7 +97,9 @@ class MarkupReader {
         for (std::string_view line; trimmed(line = first_line(rest)) != mark && line != "...\n";) {
             // A document can also begin with a rule and a paragraph.
             has_key = has_key || !key_of(line).empty();
-            if (line.empty() || (!has_key && run_of(line, "\n#[") == 0)) return;
+            const bool is_prose =
+                run_of(line, " \t\r\n#[]-\"'}") == 0 && line.find_first_of(":=") == line.npos;
+            if (line.empty() || is_prose || (!has_key && run_of(line, "\n#[") == 0)) return;
             rest.remove_prefix(line.size());
         }
         if (!has_key) return;
@@ -106,10 +109,13 @@ class MarkupReader {
             std::string_view value = trimmed(line.substr(line.find_first_of(":=") + 1));
             if (value.size() > 1 && run_of(value, "\"'") != 0 && value.back() == value[0])
                 value = value.substr(1, value.size() - 2);
-            if (value.empty() || run_of(value, ">|") != 0) continue;
-            const std::string text = support::cat(value, "\n\n");
-            if (key == "title") title_ = value;
-            out_.add_heading(title_, text, number_);
+            const uint64_t number = number_;
+            std::string text(run_of(value, ">|") != 0 ? std::string_view() : value);
+            while (rest_.size() > rest.size() && run_of(rest_, " \t") != 0)
+                text += support::cat(text.empty() ? "" : " ", trimmed(take_line()));
+            if (text.empty()) continue;
+            if (key == "title") title_ = text;
+            out_.add_heading(title_, text + "\n\n", number);
         }
         take_line();
     }
@@ -191,7 +197,7 @@ class MarkupReader {
         const size_t indent = line.starts_with('\t') ? 4 : run_of(line, " ");
         const bool is_block = !inline_.is_hiding() && indent < 4;
         if (is_indented_code(line, indent)) return out_.add(without_embedded_files(line), number_);
-        if (is_block && defines_link(line.substr(indent))) return;
+        if (is_block && defines_link(line.substr(indent), begins_paragraph_)) return;
         if (is_block && kind_ == Kind::mdx && begins_paragraph_ &&
             (line.starts_with("import ") || line.starts_with("export "))) {
             while (!trimmed(first_line(rest_)).empty()) take_line();
@@ -213,7 +219,7 @@ class MarkupReader {
     InlineMarkup inline_;
     uint64_t number_ = 0;     // of the last line that was taken
     std::string_view fence_;  // ends the current block of code
-    std::string_view title_;  // from the front matter
+    std::string title_;       // from the front matter
     bool begins_paragraph_ = true, may_be_code_ = true, is_in_list_ = false;
 };
 

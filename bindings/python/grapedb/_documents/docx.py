@@ -13,12 +13,17 @@ from collections.abc import Callable
 from typing import BinaryIO
 from xml.parsers import expat
 
-from .output import Output, RefusedError, check_depth
+from .output import Output, RefusedError, check_depth, is_exponent
 
 _Attributes = dict[str, str]
 # Deleted text, earlier formatting, phonetic guides, and the second copy of a text box for old programs.
 _SKIPPED = frozenset({"del", "moveFrom", "pPrChange", "rPrChange", "Fallback", "rt", "tabs"})
-_CHARACTERS = {"tab": "\t", "ptab": "\t", "br": "\n", "cr": "\n", "noBreakHyphen": "-"}
+_CHARACTERS = {"tab": "\t", "ptab": "\t", "br": "\n", "cr": "\n", "noBreakHyphen": "-", "den": "/", "sup": "^"}
+# The font Symbol has Greek letters in the places of Latin ones, and some signs.
+_SYMBOLS = dict(zip("abcdefghjklmnpqrstuwxyzDFGLPQSW\xa3\xb0\xb1\xb3\xb4\xb9\xbb",
+                    "\u03b1\u03b2\u03c7\u03b4\u03b5\u03c6\u03b3\u03b7\u03d5\u03ba\u03bb\u03bc\u03bd\u03c0\u03b8\u03c1"
+                    "\u03c3\u03c4\u03c5\u03c9\u03be\u03c8\u03b6\u0394\u03a6\u0393\u039b\u03a0\u0398\u03a3\u03a9"
+                    "\u2264\xb0\xb1\u2265\xd7\u2260\u2248", strict=True))
 _OFF = ("0", "false", "off")
 
 
@@ -74,6 +79,16 @@ class _Package:
         if (relations := posixpath.join(folder, "_rels", base + ".rels")) in self:
             self.parse(relations, start)
         return found
+
+
+def _character_of(tag: str, attributes: _Attributes) -> str:
+    """Returns the character that an element stands for, or an empty text."""
+    if tag not in ("sym", "symEx") or not re.fullmatch(r"[0-9A-Fa-f]{1,5}", attributes.get("char", "")):
+        return _CHARACTERS.get(tag, "")
+    code = int(attributes["char"], 16)
+    if tag == "symEx":
+        return "" if 0xD800 <= code < 0xE000 else chr(code)
+    return _SYMBOLS.get(chr(code & 0xFF), "") if attributes.get("font") == "Symbol" else ""
 
 
 def _role_of_name(name: str) -> str | None:
@@ -142,7 +157,7 @@ class _Story:
         self._open: list[_Paragraph] = []  # also rows, cells and notes
         self._note = ("", "")
         self._lines = self._skipped = self._size = 0
-        self._is_text = self._is_hidden = False
+        self._is_text = self._is_hidden = self._is_raised = self._was_raised = False
 
     def start(self, tag: str, attributes: _Attributes) -> None:
         if self._skipped or tag in _SKIPPED:
@@ -163,11 +178,13 @@ class _Story:
         if tag == "t":
             self._is_text = True
         elif tag == "r":
-            self._is_hidden = False
+            self._is_hidden = self._is_raised = False
+        elif tag == "vertAlign":
+            self._is_raised = attributes.get("val") == "superscript"
         elif tag == "vanish":
             self._is_hidden = attributes.get("val") not in _OFF
-        elif tag in _CHARACTERS and not self._is_hidden:
-            paragraph.parts.append(_CHARACTERS[tag])
+        elif (character := _character_of(tag, attributes)) and not self._is_hidden:
+            paragraph.parts.append(character)
         elif tag == "pStyle":
             paragraph.role = self._styles.role(attributes.get("val", ""))
         elif tag == "outlineLvl":
@@ -182,7 +199,11 @@ class _Story:
         if self._is_text and not self._is_hidden and not self._skipped:
             self._size += len(text)
             self._out.check_size(self._size)
-            self._open[-1].parts.append(text)
+            parts = self._open[-1].parts
+            if self._is_raised and not self._was_raised and parts and is_exponent(parts[-1], text):
+                parts.append("^")
+            parts.append(text)
+            self._was_raised = self._is_raised
 
     def end(self, tag: str) -> None:
         if self._skipped:

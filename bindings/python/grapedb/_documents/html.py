@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import collections
+import html
 import re
 from html.parser import HTMLParser
 
 from .decoding import decode
-from .output import Output, check_depth
+from .output import Output, check_depth, is_exponent
 
 
 def _names(text: str) -> frozenset[str]:
@@ -30,6 +31,7 @@ _ENDS = {"li": (_names("li"), _names("ul ol menu")), "tr": (_names("tr"), _names
          **dict.fromkeys(("dt", "dd"), (_names("dt dd"), _names("dl"))),
          **dict.fromkeys(_CELLS, (_CELLS, _names("table"))), "a": (_names("a"), _BLOCKS),
          **dict.fromkeys(("option", "rt", "rp"), (_names("option rt rp"), _names("select ruby")))}
+_FORMULA_MARKS = {"mfrac": "/", "msup": "^"}
 _INVISIBLE = re.compile(r"(?:^|;)\s*(?:display\s*:\s*none|visibility\s*:\s*hidden)", re.I)
 _DECLARATION = re.compile(rb"""<(?:meta\s[^<>]{0,200}?charset|\?xml\s[^<>]{0,200}?encoding)\s*=\s*["']?([\w.:-]+)""",
                           re.I)
@@ -41,11 +43,13 @@ class _Page(HTMLParser):
         self._out = out
         self._open: list[str] = []
         self._depths: dict[str, list[int]] = collections.defaultdict(list)  # the positions of each tag in _open
+        self._marks: dict[int, str] = {}  # by position in _open: what follows the first child of a formula
         self._hidden_from: int | None = None
         self._gap = "\n"  # separates the last text from the next
         self._begins_cell = self._has_cell = self._follows_heading = False
         self._heading: list[str] | None = None
         self._heading_line, self._title = 0, ""
+        self._last_data, self._begins_superscript = "", False
 
     def _innermost(self, tags: frozenset[str] | tuple[str, ...]) -> int:
         return max((found[-1] for tag in tags if (found := self._depths.get(tag))), default=-1)
@@ -85,6 +89,8 @@ class _Page(HTMLParser):
             self._depths[tag].pop()
             if self._hidden_from is None:
                 self._separate(tag)
+                if self._open and (mark := self._marks.pop(len(self._open) - 1, "")):
+                    self.handle_data(mark)
                 if tag in _HEADINGS:
                     self._end_heading()
             elif self._hidden_from == len(self._open):
@@ -105,12 +111,14 @@ class _Page(HTMLParser):
             if is_hidden and self._hidden_from is None:
                 self._hidden_from = len(self._open)
             self._depths[tag].append(len(self._open))
+            self._marks[len(self._open)] = _FORMULA_MARKS.get(tag, "")
             self._open.append(tag)
             check_depth(len(self._open))
         if not is_hidden:
             self._begin(tag, attributes)
 
     def _begin(self, tag: str, attributes: dict[str, str | None]) -> None:
+        self._begins_superscript |= tag == "sup"
         if tag == "br" and not self._begins_cell:
             self._gap = "\n\n" if "\n" in self._gap else "\n"
         if tag in _CELLS:
@@ -139,6 +147,9 @@ class _Page(HTMLParser):
     def handle_data(self, data: str) -> None:
         if self._hidden_from is not None:
             return
+        if self._begins_superscript and not self._gap and is_exponent(self._last_data, data):
+            data = "^" + data
+        self._last_data, self._begins_superscript = data, False
         if self._heading is not None:
             self._heading.append(" " + data if self._gap else data)
             self._gap = ""
@@ -169,6 +180,10 @@ def read_html(data: bytes, encoding: str, out: Output) -> None:
     declared = _DECLARATION.search(data, 0, 100_000)
     page = _Page(out)
     text = decode(data, encoding, declared[1].decode() if declared else None, out)
+    if text.startswith("<?xml") or "http://www.w3.org/1999/xhtml" in text[:1000]:
+        first, *sections = text.split("<![CDATA[")
+        text = first + "".join(html.escape(inner, False) + rest if end else inner
+                               for inner, end, rest in (each.partition("]]>") for each in sections))
     page.feed(text.replace("\r\n", "\n").replace("\r", "\n"))
     page.close()
     page.close_from(0)

@@ -18,6 +18,11 @@ def record(tag: str, number: int, text: str) -> bytes:
     return f"{tag} {number} {len(data)}\n".encode() + data
 
 
+def is_exponent(before: str, raised: str) -> bool:
+    """Whether a superscript needs a mark, because it would change the number before it."""
+    return before[-1:].isdigit() and (raised[:1].isdigit() or raised[:1] in ("+", "-", "\u2212"))
+
+
 def check_depth(depth: int) -> None:
     if depth > DEPTH_MAX:
         raise RefusedError(f"has elements that are nested more than {DEPTH_MAX} deep")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import ctypes
 import importlib
 import math
@@ -14,6 +15,8 @@ from .output import Output, RefusedError
 from .pdf_layout import Line, Word, lines_of, write_pages
 
 _PAGES_PER_MB = 500
+_STAMP_WORDS_MAX = 5
+_OCR, _STAMPED = "pictures that need OCR", "pictures that may need OCR"
 # PDFium puts one of these in the place of a hyphen at the end of a line.
 _HYPHENS = (0x2, 0xFFFE)
 # A font without a table of its characters gives control characters, or those for private use.
@@ -36,7 +39,12 @@ def _words(pdfium: Any, text_page: Any) -> list[list[Word]]:
             word = found[0].replace("\x02", "-")
             if not word.isascii():  # joins surrogates
                 word = word.encode("utf-16", "surrogatepass").decode("utf-16", "replace")
-            lines[-1].append(Word(word, x.value, box.right, y.value, round(size, 1)))
+            # Positions follow the direction of the text, which is turned on pages in landscape.
+            angle = math.atan2(matrix.b, matrix.a) if abs(matrix.b) > abs(matrix.a) else 0
+            cos, sin = round(math.cos(angle)), round(math.sin(angle))
+            right = max(box.right * cos + each * sin for each in (box.top, box.bottom))
+            lines[-1].append(Word(word, x.value * cos + y.value * sin, right, y.value * cos - x.value * sin,
+                                  round(size, 1)))
         if found[0].endswith(("\n", "\x02")):
             lines.append([])
     return [each for each in lines if each]
@@ -63,8 +71,12 @@ def _open(pdfium: Any, file: BinaryIO) -> Any:
 
 
 def _bookmarks(document: Any) -> list[tuple[int, str]]:
-    found = ((each.get_dest(), each.get_title()) for each in document.get_toc())
-    return [(page, title) for target, title in found if target and (page := target.get_index()) is not None]
+    found = []
+    for each in document.get_toc():
+        with contextlib.suppress(UnicodeDecodeError):  # a title that was cut within a character
+            if (target := each.get_dest()) and (page := target.get_index()) is not None:
+                found.append((page, each.get_title()))
+    return found
 
 
 def _some_pages(numbers: list[int]) -> str:
@@ -97,7 +109,8 @@ def read_pdf(file: BinaryIO, out: Output) -> None:
     for problem, numbers in problems.items():
         if not out.has_text and not out.has_pictures:
             raise RefusedError(f"has no text, because of {problem}")
-        out.warn(f"no text is read from {_some_pages(numbers)}, because of {problem}")
+        amount = "little" if problem == _STAMPED else "no"
+        out.warn(f"{amount} text is read from {_some_pages(numbers)}, because of {problem}")
 
 
 def _read_page(pdfium: Any, document: Any, number: int, out: Output) -> tuple[list[list[Word]], str]:
@@ -112,10 +125,11 @@ def _read_page(pdfium: Any, document: Any, number: int, out: Output) -> tuple[li
         rows = _readable(_words(pdfium, text_page))
         if rows is None:
             return [], "a font that does not name its characters"
-        # A scanner may stamp a number on the picture.
-        if sum(map(len, rows)) < 2 and any(page.get_objects([pdfium.raw.FPDF_PAGEOBJ_IMAGE])):
+        # A scanner may stamp a number or its name on the picture.
+        words = sum(map(len, rows))
+        if words <= _STAMP_WORDS_MAX and any(page.get_objects([pdfium.raw.FPDF_PAGEOBJ_IMAGE])):
             out.has_pictures = True
-            return [], "pictures that need OCR"
+            return ([], _OCR) if words < 2 else (rows, _STAMPED)
         return rows, ""
     finally:
         page.close()

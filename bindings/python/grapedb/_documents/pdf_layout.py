@@ -68,8 +68,8 @@ def _margins(lines: list[Line]) -> list[int]:
     found: list[int] = []
     for sign in (1, -1):
         edge = max((sign * each.y for each in lines), default=0)
-        outer = [i for i, each in enumerate(lines) if edge - sign * each.y < each.size / 2]
-        inner = [sign * each.y for each in lines if edge - sign * each.y >= each.size / 2]
+        outer = [i for i, each in enumerate(lines) if edge - sign * each.y <= each.size / 2]
+        inner = [sign * each.y for each in lines if edge - sign * each.y > each.size / 2]
         if inner and edge - max(inner) > 1.8 * lines[outer[0]].size:
             found += outer
     return found
@@ -90,7 +90,17 @@ def _running_lines(pages: list[list[Line]], body_size: float) -> set[tuple[int, 
                 is_bare = re.fullmatch(r"\W*(?:page )?\d+(?: ?(?:of|/) ?\d+)?\W*", text, re.I)
                 if is_bare or (len(lines) > 8 and abs(offset) < 50):
                     places["" if is_bare else text.replace(found[0], "", 1), offset, round(y)].append((page, i))
-    return {place for (text, _, _), found in places.items() if len(found) >= (3 if text else 2)
+
+    def is_running(text: str, offset: int | None, found: list[tuple[int, int]]) -> bool:
+        if not text or len(found) < 3:
+            return not text and len(found) >= 2
+        if pages[found[0][0]][found[0][1]].size < 0.97 * body_size:
+            return True
+        # In the font of the text, it may be content, unless each page has it, or each left or right one.
+        series = [range(1, len(pages))] if len(pages) < 6 else [range(first, len(pages), 2) for first in (1, 2)]
+        return offset in (None, 0, 1) and any(map({page for page, _ in found}.issuperset, series))
+
+    return {place for (text, offset, _), found in places.items() if is_running(text, offset, found)
             for place in found[1 if text else 0:]}
 
 
