@@ -186,6 +186,9 @@ func (f Field) Prefix(text string) Filter { return f.match("prefix", text) }
 // Substring matches strings that contain the text.
 func (f Field) Substring(text string) Filter { return f.match("substring", text) }
 
+// Wildcard matches whole strings. * stands for any characters and ? for one; a backslash escapes them.
+func (f Field) Wildcard(pattern string) Filter { return f.match("wildcard", pattern) }
+
 // GeoRadius matches geographic points less than `metres` from the centre.
 func (f Field) GeoRadius(center GeoPoint, metres float64) Filter {
 	return f.check("geo_radius", map[string]any{"center": center, "radius": metres})

@@ -92,6 +92,22 @@ type Words struct {
 	Text string
 	// The parameters of the ranking: {"bm25": {"k": 1.2, "b": 0.75}}.
 	Scoring any
+	// Also finds the words with typing errors.
+	Typos bool
+}
+
+// Ask ranks points by the meaning of a question, with a bonus for names and other rare words.
+type Ask struct {
+	Text string
+	// The model that computes the vector of the text, or else that vector.
+	Model  string
+	Vector Query
+	// The payload field with the words. Default: the text field of the collection.
+	Field string
+	// Multiplies the bonus. Default: 1.
+	Weight *float64
+	// Also finds the words with typing errors.
+	Typos bool
 }
 
 func (Vector) query()            {}
@@ -111,6 +127,7 @@ func (RRF) query()               {}
 func (Formula) query()           {}
 func (Sample) query()            {}
 func (Words) query()             {}
+func (Ask) query()               {}
 
 func (j JSON) encode(m *message) { m.any(j) }
 
@@ -228,5 +245,21 @@ func (q Words) encode(m *message) {
 	m.object("text", func() {
 		m.text("query", q.Text)
 		m.value("scoring", q.Scoring)
+		if q.Typos {
+			m.value("typos", true)
+		}
+	})
+}
+
+func (q Ask) encode(m *message) {
+	m.object("ask", func() {
+		m.value("text", q.Text)
+		m.text("model", q.Model)
+		m.part("vector", q.Vector)
+		m.text("field", q.Field)
+		if q.Weight != nil {
+			m.value("weight", *q.Weight)
+		}
+		m.value("typos", q.Typos)
 	})
 }

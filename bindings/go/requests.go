@@ -765,6 +765,8 @@ type QueryPoints struct {
 	Prefetch []Prefetch
 	// Where the points are whose ids are in Query. Default: in this collection.
 	LookupFrom *LookupFrom
+	// A key that is added to the returned payloads, with the positions of the words found.
+	MatchesKey *string
 }
 
 func (r QueryPoints) encode(m *message) {
@@ -781,6 +783,7 @@ func (r QueryPoints) encode(m *message) {
 	m.vectors("with_vector", r.WithVector)
 	list(m, "prefetch", r.Prefetch)
 	optional(m, "lookup_from", r.LookupFrom)
+	m.optionalText("matches_key", r.MatchesKey)
 	m.close()
 }
 
@@ -1000,6 +1003,8 @@ type QueryGroups struct {
 	Prefetch []Prefetch
 	// Where the points are whose ids are in Query. Default: in this collection.
 	LookupFrom *LookupFrom
+	// A key that is added to the returned payloads, with the positions of the words found.
+	MatchesKey *string
 	// The payload field; its values are strings or integers. Required.
 	GroupBy string
 	// Maximum number of points in a group. Default: 3.
@@ -1022,6 +1027,7 @@ func (r QueryGroups) encode(m *message) {
 	m.vectors("with_vector", r.WithVector)
 	list(m, "prefetch", r.Prefetch)
 	optional(m, "lookup_from", r.LookupFrom)
+	m.optionalText("matches_key", r.MatchesKey)
 	m.text("group_by", r.GroupBy)
 	m.integer("group_size", r.GroupSize)
 	optional(m, "with_lookup", r.WithLookup)

@@ -13,6 +13,7 @@
 #include "core/engine/read/search_matrix.h"
 #include "core/engine/read/search_points.h"
 #include "core/engine/verify/verify.h"
+#include "core/engine/word_matches.h"
 #include "core/engine/write/write_points.h"
 
 namespace grape::engine {
@@ -65,11 +66,35 @@ struct Reader {
     auto run(const request::FacetNumbers& r) const {
         return read::facet_numbers(services, view, r);
     }
-    auto run(const request::QueryPoints& r) const { return read::query_points(services, view, r); }
-    auto run(const request::QueryBatch& r) const {
-        return read::query_batch(services, view, r.searches, r.threads.value_or(1));
+    Status add_matches(WordMatches& matches, const request::QueryPoints& search,
+                       const HitLists& results) const {
+        GRAPE_ASSIGN(const auto found, snapshot.find(search.collection));
+        return matches.add(search, read::text_indexes_of(*found->collection), results);
     }
-    auto run(const request::QueryGroups& r) const { return read::query_groups(services, view, r); }
+    Result<reply::QueryReply> run(const request::QueryPoints& r) const {
+        Result<reply::QueryReply> out = read::query_points(services, view, r);
+        WordMatches matches(view.stop);
+        if (out.ok() && !r.matches_key.empty()) GRAPE_TRY(add_matches(matches, r, {out->points}));
+        return out;
+    }
+    Result<reply::QueryBatchReply> run(const request::QueryBatch& r) const {
+        GRAPE_ASSIGN(reply::QueryBatchReply out,
+                     read::query_batch(services, view, r.searches, r.threads.value_or(1)));
+        WordMatches matches(view.stop);
+        for (size_t i = 0; i < r.searches.size(); ++i) {
+            if (r.searches[i].matches_key.empty()) continue;
+            const Status added = add_matches(matches, r.searches[i], {out.results[i].points});
+            if (!added.ok()) return added.within(base::cat("searches[", i, "]"));
+        }
+        return out;
+    }
+    Result<reply::GroupsReply> run(const request::QueryGroups& r) const {
+        GRAPE_ASSIGN(reply::GroupsReply out, read::query_groups(services, view, r));
+        WordMatches matches(view.stop);
+        if (!r.search.matches_key.empty())
+            GRAPE_TRY(add_matches(matches, r.search, lists_of(out.groups)));
+        return out;
+    }
     auto run(const request::SearchMatrix& r) const {
         return read::search_matrix(services, view, r);
     }

@@ -2,7 +2,11 @@
 
 #include <algorithm>
 
+#include "core/base/cat.h"
+#include "core/index/text/patterns.h"
+#include "core/index/text/typos.h"
 #include "core/query/scalars.h"
+#include "core/query/text_check.h"
 
 namespace grape::query {
 namespace {
@@ -58,7 +62,23 @@ class Asker {
         }
         const bool tokens =
             match.kind == Kind::text || match.kind == Kind::text_any || match.kind == Kind::phrase;
-        return tokens && type_.kind == FieldKind::text ? by_tokens(match) : no_help();
+        if (!tokens || type_.kind != FieldKind::text) return no_help();
+        return match.typos ? by_similar_tokens(match) : by_tokens(match);
+    }
+    Answer operator()(const MatchPattern& match) const {
+        if (strings_are_other(type_.kind)) return only_others();
+        if (type_.kind != FieldKind::keyword) return no_help();
+        index::field::KeyScan scan{
+            {},
+            compile_text(match),
+            base::cat(static_cast<int>(match.kind), match.ignores_case ? "i" : "")};
+        for (const std::string& each : match.texts)
+            scan.name += base::cat(" ", each.size(), ":", each);
+        if (match.kind == MatchPattern::Kind::wildcard && !match.texts.empty()) {
+            const auto pattern = index::text::Wildcard::make(match.texts[0], match.ignores_case);
+            if (pattern.ok()) scan.range = index::field::prefix_range(pattern->prefix());
+        }
+        return question(std::move(scan));
     }
 
     Answer operator()(const Range& range) const {
@@ -137,6 +157,33 @@ class Asker {
         return out;
     }
 
+    Answer by_similar_tokens(const MatchText& match) const {
+        const auto any_of = [](std::span<const std::string> words) {
+            const auto test = [typos = index::text::Typos(words)](std::string_view key) {
+                return typos.has_match(key);
+            };
+            std::string name = "typos";
+            for (const std::string& each : words) name += base::cat(" ", each.size(), ":", each);
+            return index::field::KeyScan{{}, test, std::move(name)};
+        };
+        const std::vector<std::string> words = KeySet::of(type_.tokenizer->query(match.text)).keys;
+        if (match.kind == MatchText::Kind::text_any || words.empty())
+            return question(any_of(words));
+        std::vector<index::field::FieldLookup> lookups;
+        for (const std::string& each : words) {
+            if (index::text::Typos::errors_allowed(each) == 0) {
+                lookups.emplace_back(index::field::TokenMatch{.tokens = {each}});
+            } else {
+                lookups.emplace_back(any_of({&each, 1}));
+            }
+        }
+        Answer out = question(std::move(lookups.back()));
+        lookups.pop_back();
+        out->also = std::move(lookups);
+        if (words.size() > 1) out->sure_if = index::field::CountRange{0, 1};
+        return out;
+    }
+
     const index::field::FieldType& type_;
     const index::field::UuidSpellings spellings_;
 };
@@ -169,6 +216,12 @@ std::optional<IndexQuestion> ask(const FieldCondition& condition, const ShardSou
     if (field == nullptr) return std::nullopt;
     std::optional<FieldQuestion> question = ask(condition, field->type, field->uuid_spellings());
     if (!question) return std::nullopt;
+    const auto add_stop = [stop = rows.stop()](index::field::FieldLookup& lookup) {
+        if (auto* scan = std::get_if<index::field::KeyScan>(&lookup))
+            scan->check_stop = [stop] { return stop.check(); };
+    };
+    add_stop(question->lookup);
+    std::ranges::for_each(question->also, add_stop);
     // The index of `a` has the same entry for "x" and ["x"], but `a[]` matches only elements of
     // arrays. A row with two or more values certainly has an array; the payloads of the others are
     // checked.

@@ -18,7 +18,8 @@ struct FieldQuestion {
     // If set, finds the rows for which the index cannot decide, for example because it does not
     // contain all their values. Their payloads must be checked.
     std::optional<index::field::RowFact> unknown;
-    bool negated = false;  // rows match if `lookup` does not find them
+    bool negated = false;                              // rows match if `lookup` does not find them
+    std::vector<index::field::FieldLookup> also = {};  // these must find a row too
 };
 
 // Returns nothing if the index cannot help. `spellings` are those that a keyword index contains.

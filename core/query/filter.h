@@ -43,6 +43,15 @@ struct MatchExcept {
 struct MatchText {
     enum class Kind : uint8_t { text, text_any, phrase, prefix, substring } kind = Kind::text;
     std::string text;
+    static constexpr size_t first_late = 2;  // see net/cluster/codec.h
+    bool typos = false;                      // only for text and text_any
+};
+// Matches strings without regard to case, or by wildcards. It is no MatchValue, so that code which
+// relies on exact values, as for tenants, cannot overlook the difference.
+struct MatchPattern {
+    enum class Kind : uint8_t { any, prefix, substring, wildcard } kind = Kind::any;
+    std::vector<std::string> texts;  // exactly one, except for `any`
+    bool ignores_case = false;       // true, except possibly for `wildcard`
 };
 struct Range {
     std::optional<payload::Number> lt, gt, lte, gte;
@@ -62,7 +71,7 @@ struct FieldCondition {
     payload::JsonPath key;
     std::variant<MatchValue, MatchAny, MatchExcept, MatchText, Range, DatetimeRange,
                  index::field::GeoBox, index::field::GeoRadius, index::field::GeoPolygon,
-                 ValuesCount>
+                 ValuesCount, MatchPattern>
         check;
 };
 struct IsEmpty {

@@ -132,7 +132,8 @@ Status Finder::add_entries(const FieldIndex& field, const index::field::FieldLoo
         GRAPE_TRY(segment != nullptr ? add_segment(*segment, lookup, out, deferred)
                                      : source->find(lookup, adding_to(out)));
     }
-    return {};
+    const auto* scan = std::get_if<index::field::KeyScan>(&lookup);
+    return scan == nullptr ? Status() : scan->check_stop();
 }
 
 index::field::EntrySink Finder::adding_to(RowSets& out) const {
@@ -201,6 +202,13 @@ Result<RowSets> Finder::answer(const FieldIndex& field, const FieldQuestion& que
     RowSets out = nothing();
     const bool is_plain = !question.negated && !question.sure_if && field.uncovered().empty();
     GRAPE_TRY(add_entries(field, question.lookup, out, is_plain ? deferred : nullptr));
+    GRAPE_DCHECK(question.also.empty() || !is_plain);
+    for (size_t i = 0; i < question.also.size() && out.any(); ++i) {
+        GRAPE_TRY(rows_.stop().check_now());
+        RowSets other = nothing();
+        GRAPE_TRY(add_entries(field, question.also[i], other));
+        out.narrow(other);
+    }
     if (question.sure_if) {
         RowSets sure = nothing();
         GRAPE_TRY(add_entries(field, *question.sure_if, sure));

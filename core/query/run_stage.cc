@@ -283,12 +283,10 @@ Result<StageResult> Runner::operator()(const ByField& order) const {
 }
 
 Result<StageResult> Runner::operator()(const ByText& order) const {
-    TextQuery text{order.field, order.text, order.k, order.b};
+    TextQuery text = order.query;
     text.limit = stage_.limit + stage_.excluded.size();
     text.filter = candidates_ == nullptr ? stage_.filter : nullptr;
     text.rows = candidates_;
-    text.words = order.words;
-    text.is_question = order.is_question;
     GRAPE_ASSIGN(std::vector<Hit> hits, rank_text(source_.shard, text));
     const float bound = stage_.score_threshold.value_or(-kInfinity);
     std::erase_if(hits, [bound](const Hit& hit) { return hit.score <= bound; });

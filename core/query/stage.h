@@ -8,12 +8,12 @@
 #include <variant>
 #include <vector>
 
-#include "core/index/text/word_counts.h"
 #include "core/payload/payload.h"
 #include "core/query/example_scores.h"
 #include "core/query/examples.h"
 #include "core/query/fusion.h"
 #include "core/query/nearest.h"
+#include "core/query/text_ranking.h"
 
 namespace grape::query {
 
@@ -47,11 +47,7 @@ struct ByField {
 };
 // The BM25 score of a payload field (text_ranking.h).
 struct ByText {
-    payload::JsonPath field;
-    std::string text;
-    double k = 1.2, b = 0.75;
-    const index::text::WordCounts* words = nullptr;
-    bool is_question = false;
+    TextQuery query;  // without the limit, the filter and the rows
 };
 // Combines two inputs, the first ByDistance and the second ByText (answers.h).
 struct ByAnswer {

@@ -4,6 +4,9 @@
 
 #include <algorithm>
 
+#include "core/index/field/field_key.h"
+#include "core/index/text/patterns.h"
+#include "core/index/text/typos.h"
 #include "core/index/text/unicode.h"
 
 namespace grape::query {
@@ -14,7 +17,7 @@ using SharedTokenizer = std::shared_ptr<const index::text::Tokenizer>;
 
 // Matches values that contain at least one of the words between the white space of `text`.
 TextCheck any_substring(std::string_view text) {
-    std::vector<std::string> words;
+    std::vector<index::text::Substring> words;
     std::string word;
     while (!text.empty()) {
         const char32_t character = index::text::take_character(text);
@@ -22,12 +25,12 @@ TextCheck any_substring(std::string_view text) {
             index::text::append_character(word, character);
             if (!text.empty()) continue;
         }
-        if (!word.empty()) words.push_back(std::move(word));
+        if (!word.empty()) words.emplace_back(std::move(word));
         word.clear();
     }
     return [words = std::move(words)](std::string_view value) {
-        return std::any_of(words.begin(), words.end(), [value](const std::string& each) {
-            return value.find(each) != std::string_view::npos;
+        return std::any_of(words.begin(), words.end(), [value](const index::text::Substring& each) {
+            return each.is_in(value);
         });
     };
 }
@@ -50,6 +53,26 @@ TextCheck has_tokens(const SharedTokenizer& tokenizer, std::string_view text, bo
         });
         return found >= (all ? wanted.size() : 1);
     };
+}
+
+// As has_tokens(), apart from typing errors.
+TextCheck has_similar_tokens(const SharedTokenizer& tokenizer, std::string_view text, bool all) {
+    const std::vector<std::string> wanted = tokenizer->query(text);
+    return [tokenizer, typos = index::text::Typos(wanted), count = wanted.size(),
+            all](std::string_view value) {
+        std::vector<bool> seen(count);
+        tokenizer->document(value, [&](std::string_view token) {
+            typos.for_each_match(token, [&seen](size_t word, unsigned) { seen[word] = true; });
+        });
+        const auto found = static_cast<size_t>(std::count(seen.begin(), seen.end(), true));
+        return found != 0 && (!all || found == count);
+    };
+}
+
+// Returns the same string for all cases of a text, and for all spellings of a UUID.
+std::string comparable(std::string_view text) {
+    const std::optional<std::string> uuid = index::field::uuid_key(text);
+    return uuid ? '\xff' + *uuid : index::text::without_case(text);
 }
 
 // Matches values that contain the tokens of the query next to each other and in the same order.
@@ -95,18 +118,51 @@ TextCheck compile_text(const MatchText& match, const std::optional<TextField>& f
     if (match.kind == Kind::prefix) {
         return [text = match.text](std::string_view value) { return value.starts_with(text); };
     }
+    if (match.typos) {
+        index::text::TextOptions plain;
+        plain.version = index::text::kTokenVersion;
+        return has_similar_tokens(field ? field->tokenizer : *index::text::Tokenizer::make(plain),
+                                  match.text, match.kind == Kind::text);
+    }
     const bool indexed = field.has_value() && match.kind != Kind::substring &&
                          (match.kind != Kind::phrase || field->phrase_matching);
     if (!indexed) {
         if (match.kind == Kind::text_any) return any_substring(match.text);
-        return [text = match.text](std::string_view value) {
-            return value.find(text) != std::string_view::npos;
+        return [part = index::text::Substring(match.text)](std::string_view value) {
+            return part.is_in(value);
         };
     }
     const bool is_one_prefix =
         field->tokenizer->has_prefixes() && field->tokenizer->count_words(match.text) == 1;
     if (match.kind == Kind::phrase && !is_one_prefix) return Phrase(field->tokenizer, match.text);
     return has_tokens(field->tokenizer, match.text, match.kind == Kind::text);
+}
+
+TextCheck compile_text(const MatchPattern& match) {
+    using index::text::without_case;
+    if (match.kind == MatchPattern::Kind::any) {
+        std::vector<std::string> sorted;
+        sorted.reserve(match.texts.size());
+        for (const std::string& each : match.texts) sorted.push_back(comparable(each));
+        std::ranges::sort(sorted);
+        return [sorted = std::move(sorted)](std::string_view value) {
+            return std::ranges::binary_search(sorted, comparable(value));
+        };
+    }
+    // Only a damaged message of another node has no text, or an invalid pattern.
+    const std::string_view text = match.texts.empty() ? std::string_view() : match.texts[0];
+    if (match.kind == MatchPattern::Kind::prefix) {
+        return [prefix = without_case(text)](std::string_view value) {
+            return without_case(value).starts_with(prefix);
+        };
+    }
+    if (match.kind == MatchPattern::Kind::substring) {
+        return [part = index::text::Substring(without_case(text))](std::string_view value) {
+            return part.is_in(without_case(value));
+        };
+    }
+    return [pattern = index::text::Wildcard::make(text, match.ignores_case)](
+               std::string_view value) { return pattern.ok() && pattern->matches(value); };
 }
 
 }  // namespace grape::query

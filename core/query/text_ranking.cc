@@ -12,7 +12,9 @@
 #include "core/base/math/functions.h"
 #include "core/index/field/field_segment.h"
 #include "core/index/text/question_words.h"
+#include "core/index/text/typos.h"
 #include "core/query/posting_ranking.h"
+#include "core/query/similar_words.h"
 
 namespace grape::query {
 namespace {
@@ -72,6 +74,11 @@ class TextRanking {
         uint64_t documents = 0;  // that contain it
         float weight = 0;
     };
+    // A term counts for a word of the query.
+    struct Link {
+        size_t term = 0, word = 0;
+        unsigned errors = 0;
+    };
     struct Segment {
         const FieldSegment* source = nullptr;
         const RowBitset* current = nullptr;
@@ -88,7 +95,10 @@ class TextRanking {
         uint32_t term = 0, weight = 0;  // a packed TokenWeight
     };
 
-    void read_terms();
+    // Without typos, the terms are the words of the query.
+    Status read_terms();
+    Result<std::vector<SimilarWord>> similar_to(std::span<const std::string> words) const;
+    size_t counts_per_word() const { return query_.typos ? index::text::Typos::kErrorsMax + 1 : 1; }
     Status read_segment(const FieldSegment& segment);
     Status read_memory(const FieldMemorySegment& memory, uint32_t length);
     Status read_payloads(VersionInterval interval);
@@ -96,15 +106,16 @@ class TextRanking {
     void count_token(std::string_view token);
     // Ends the current document, which is not in a file.
     void add_document(uint32_t row, uint64_t tokens);
-    void set_weights(const WordCounts& words);
+    void set_weights(const WordCounts& counts);
     Status rank_documents(const Bm25& formula, TextHits& hits);
     Status rank_segment(const Segment& segment, const Bm25& formula, TextHits& hits) const;
 
     const ShardSource& shard_;
     const TextQuery& query_;
     const FieldIndex& field_;
-    std::vector<Term> terms_;
-    std::vector<WordRole> roles_;  // of the terms of a question
+    std::vector<Term> terms_;  // sorted by token
+    std::vector<Link> links_;
+    std::vector<WordRole> roles_;  // of the words of the query
     index::field::TextTotals totals_;
     std::vector<Segment> segments_;
     std::vector<Document> documents_;
@@ -116,17 +127,34 @@ class TextRanking {
     std::vector<size_t> order_;  // of the terms, the highest weight first
 };
 
-void TextRanking::read_terms() {
-    std::vector<std::string> tokens = field_.type.tokenizer->query(query_.text);
-    std::sort(tokens.begin(), tokens.end());
-    tokens.erase(std::unique(tokens.begin(), tokens.end()), tokens.end());
+Result<std::vector<SimilarWord>> TextRanking::similar_to(std::span<const std::string> words) const {
+    if (!query_.typos) return std::vector<SimilarWord>();
+    std::vector<std::string> tolerant(words.begin(), words.end());
+    for (size_t i = 0; i < words.size(); ++i) {
+        if (roles_[i] == WordRole::common) tolerant[i].clear();
+    }
+    return find_similar_words(shard_, query_.field, field_, tolerant);
+}
+
+Status TextRanking::read_terms() {
+    std::vector<std::string> words = field_.type.tokenizer->query(query_.text);
+    std::sort(words.begin(), words.end());
+    words.erase(std::unique(words.begin(), words.end()), words.end());
+    roles_.assign(words.size(), WordRole::plain);
     if (query_.is_question)
-        roles_ = index::text::roles_in_question(query_.text, *field_.type.tokenizer, tokens);
-    for (std::string& token : tokens) {
-        hashes_.set(index::field::token_hash(token) % hashes_.size());
-        terms_.push_back({std::move(token)});
+        roles_ = index::text::roles_in_question(query_.text, *field_.type.tokenizer, words);
+    GRAPE_ASSIGN(std::vector<SimilarWord> all, similar_to(words));
+    for (size_t i = 0; i < words.size(); ++i) all.push_back({std::move(words[i]), i, 0});
+    std::ranges::sort(all, {}, &SimilarWord::token);
+    for (SimilarWord& each : all) {
+        if (terms_.empty() || terms_.back().token != each.token) {
+            hashes_.set(index::field::token_hash(each.token) % hashes_.size());
+            terms_.push_back({std::move(each.token)});
+        }
+        links_.push_back({terms_.size() - 1, each.word, each.errors});
     }
     frequencies_.resize(terms_.size());
+    return {};
 }
 
 Status TextRanking::read_segment(const FieldSegment& segment) {
@@ -209,13 +237,30 @@ void TextRanking::add_document(uint32_t row, uint64_t tokens) {
     documents_.push_back({row, matches_.size()});
 }
 
-void TextRanking::set_weights(const WordCounts& words) {
-    std::vector<double> rarities;
-    rarities.reserve(terms_.size());
-    for (const uint64_t each : words.by_term) rarities.push_back(rarity_of(words.documents, each));
+// The tokens that are similar to a word share one rarity, or else rare misspellings would win.
+void TextRanking::set_weights(const WordCounts& counts) {
+    constexpr double kPerError = 0.4;
+    WordCounts words{counts.documents, counts.length};
+    std::vector<double> rarities, of_similar;
+    std::vector<unsigned> fewest_errors;
+    for (size_t word = 0; word < roles_.size(); ++word) {
+        const auto own =
+            std::span(counts.by_term).subspan(word * counts_per_word(), counts_per_word());
+        const uint64_t all = std::min(std::accumulate(own.begin(), own.end(), uint64_t{0}),
+                                      std::max(counts.documents, own[0]));
+        words.by_term.push_back(own[0] != 0 ? own[0] : all);
+        rarities.push_back(rarity_of(counts.documents, words.by_term.back()));
+        of_similar.push_back(rarity_of(counts.documents, all) / rarities.back());
+        const auto first = std::ranges::find_if(own, [](uint64_t each) { return each != 0; });
+        fewest_errors.push_back(static_cast<unsigned>(first - own.begin()));
+    }
     if (query_.is_question) weigh_question(roles_, words, rarities);
-    for (size_t i = 0; i < terms_.size(); ++i)
-        terms_[i].weight = static_cast<float>(rarities[i] * (query_.k + 1));
+    for (const Link& link : links_) {
+        double weight = rarities[link.word] * (query_.k + 1);
+        if (link.errors != 0) weight *= of_similar[link.word];
+        for (unsigned i = fewest_errors[link.word]; i < link.errors; ++i) weight *= kPerError;
+        terms_[link.term].weight = std::max(terms_[link.term].weight, static_cast<float>(weight));
+    }
     order_.resize(terms_.size());
     std::iota(order_.begin(), order_.end(), size_t{0});
     std::stable_sort(order_.begin(), order_.end(),
@@ -262,7 +307,7 @@ Status TextRanking::rank_segment(const Segment& segment, const Bm25& formula,
 }
 
 Result<WordCounts> TextRanking::count() {
-    read_terms();
+    GRAPE_TRY(read_terms());
     if (terms_.empty()) return WordCounts();
     for (const auto& source : field_.sources) {
         if (const FieldSegment* segment = source->as_segment()) {
@@ -273,7 +318,9 @@ Result<WordCounts> TextRanking::count() {
     }
     for (const VersionInterval each : field_.uncovered()) GRAPE_TRY(read_payloads(each));
     WordCounts out{totals_.documents, totals_.length};
-    for (const Term& term : terms_) out.by_term.push_back(term.documents);
+    out.by_term.resize(roles_.size() * counts_per_word());
+    for (const Link& link : links_)
+        out.by_term[link.word * counts_per_word() + link.errors] += terms_[link.term].documents;
     return out;
 }
 

@@ -34,6 +34,7 @@ struct TextQuery {
     const std::vector<uint32_t>* rows = nullptr;
     const index::text::WordCounts* words = nullptr;  // null: those of the shard
     bool is_question = false;  // stop words count less and names more (question_words.h)
+    bool typos = false;        // similar tokens count too (docs/design/0032)
 };
 
 // Returns the points that contain at least one term of the query, best first and then by id. The

@@ -83,10 +83,16 @@ struct CheckCompiler {
             return value.kind() != JsonKind::null && !set.contains(value);
         });
     }
-    FieldCheck operator()(const MatchText& match) const {
-        return some_element([check = compile_text(match, text)](PayloadView value) {
-            return value.kind() == JsonKind::string && check(value.as_string());
+    FieldCheck some_string(TextCheck test) const {
+        return some_element([test = std::move(test)](PayloadView value) {
+            return value.kind() == JsonKind::string && test(value.as_string());
         });
+    }
+    FieldCheck operator()(const MatchText& match) const {
+        return some_string(compile_text(match, text));
+    }
+    FieldCheck operator()(const MatchPattern& match) const {
+        return some_string(compile_text(match));
     }
     FieldCheck operator()(const Range& range) const {
         const auto exact = [](const std::optional<payload::Number>& bound) {

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "core/base/datetime.h"
+#include "core/index/text/unicode.h"
 
 namespace grape::request {
 
@@ -37,6 +38,12 @@ Status take_values(FilterBudget& budget, uint64_t count, std::string_view field)
     }
     budget.values_left -= count;
     return {};
+}
+
+Status check_text_with_typos(std::string_view text, std::string_view field) {
+    if (index::text::count_characters(text) <= limits::typos_characters_max) return {};
+    return Status::make_limit(field, ": is too long for typos (maximum ",
+                              limits::typos_characters_max, " characters)");
 }
 
 Status check_depth(const FilterBudget& budget, std::string_view field) {

@@ -24,6 +24,7 @@ struct FilterBudget {
 
 base::Status take_conditions(FilterBudget& budget, uint64_t count, std::string_view field);
 base::Status take_values(FilterBudget& budget, uint64_t count, std::string_view field);
+base::Status check_text_with_typos(std::string_view text, std::string_view field);
 base::Status check_depth(const FilterBudget& budget, std::string_view field);
 // Refuses has_id, has_vector and slice in nested filters: array elements have no id or vectors.
 base::Status check_not_nested(const FilterBudget& budget, std::string_view field);

@@ -177,6 +177,13 @@ void exclude_examples(QueryPoints& search) {
     search.filter = std::move(filter);
 }
 
+template <typename Search>
+bool searches_words(const Search& search) {
+    return std::holds_alternative<TextRanking>(search.query) ||
+           std::holds_alternative<Question>(search.query) ||
+           std::ranges::any_of(search.prefetch, searches_words<Prefetch>);
+}
+
 // The rules that queries and prefetches share.
 template <typename Search>
 Status check_search(const Search& search, const FieldPath& at) {
@@ -223,6 +230,10 @@ Status finish(QueryGroups& request, const FieldPath& at) {
 }
 
 Status finish(QueryPoints& request, const FieldPath& at) {
+    if (!request.matches_key.empty() && !searches_words(request)) {
+        return Status::make_invalid(
+            FieldPath(at, "matches_key").say("needs a query or a prefetch with text or ask"));
+    }
     exclude_examples(request);
     saturate(request.limit, request.offset);
     return check_search(request, at);

@@ -393,6 +393,7 @@ struct Prefetch {
 
 // Finds points and sorts them by their score.
 struct QueryPoints {
+    static constexpr size_t first_late = 12;
     std::string collection;
     // what to search for; missing: all points, sorted by id
     Query query;
@@ -416,6 +417,9 @@ struct QueryPoints {
     std::vector<Prefetch> prefetch;
     // where the points are whose ids are in `query`; missing: in this collection
     std::optional<LookupFrom> lookup_from = std::nullopt;
+    // a key that is added to the returned payloads, with the positions of the words found; missing:
+    // none
+    std::string matches_key;
 };
 
 // Runs several searches.

@@ -102,8 +102,8 @@ class KeyWriter {
             const auto& [a, b, c, d, e, f, g, h, i] = value;
             add_all(a, b, c, d, e, f, g, h, i);
         } else {
-            const auto& [a, b, c, d, e, f, g, h, i, j, k, l] = value;
-            add_all(a, b, c, d, e, f, g, h, i, j, k, l);
+            const auto& [a, b, c, d, e, f, g, h, i, j, k, l, m] = value;
+            add_all(a, b, c, d, e, f, g, h, i, j, k, l, m);
         }
     }
 };

@@ -155,6 +155,7 @@ struct TextRanking {
     double k = 1.2, b = 0.75;
     static constexpr size_t first_late = 3;  // see net/cluster/codec.h
     bool is_question = false;                // it is a part of a Question
+    bool typos = false;
 };
 // Ranks points by the vector `using` and by the words in a payload field.
 struct Question {
@@ -162,6 +163,7 @@ struct Question {
     std::string text;
     std::string field = {};  // empty: the text field of the collection
     float weight = 1;        // of the words
+    bool typos = false;
 };
 // Computes each score from the scores of the prefetches and the payload.
 struct FormulaQuery {

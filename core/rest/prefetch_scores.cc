@@ -82,7 +82,8 @@ class Repetition {
                                          {},
                                          {},
                                          each.prefetch,
-                                         each.lookup_from};
+                                         each.lookup_from,
+                                         {}};
             PrefetchHits& hits = all.emplace_back();
             GRAPE_ASSIGN(hits.inner, run_prefetches(part));
             each.prefetch = part.prefetch;

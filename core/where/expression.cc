@@ -110,12 +110,13 @@ class Parser {
     // After `not` only operators that are words are allowed.
     std::string comparison(bool negated) {
         if (in_.take_word("in")) return equals_any(list());
-        if (in_.take_word("contains")) return match("text", in_.text());
+        if (in_.take_word("contains")) return contains(in_.text());
+        if (in_.take_word("matches")) return match_text("wildcard", in_.text());
         if (in_.take_word("starts")) {
             if (!in_.take_word("with")) in_.expected("'with'");
-            return match("prefix", in_.text());
+            return match_text("prefix", in_.text());
         }
-        if (negated) in_.expected("'in', 'contains' or 'starts with'");
+        if (negated) in_.expected("'in', 'contains', 'matches' or 'starts with'");
         if (in_.take_symbol("==") || in_.take_symbol("=")) return equals_any({in_.value()});
         if (in_.take_symbol("!=") || in_.take_symbol("<>")) {
             return clause("must_not", {equals_any({in_.value()})});
@@ -127,7 +128,8 @@ class Parser {
                 return cat(key_, "\"range\":{\"", name, "\":", bound(), "}}");
         }
         in_.expected(
-            "an operator: =, !=, <, <=, >, >=, in, contains, starts with, is null, is empty");
+            "an operator: =, !=, <, <=, >, >=, in, contains, matches, starts with, is null, is "
+            "empty");
         return {};
     }
 
@@ -141,11 +143,38 @@ class Parser {
 
     std::string bound() { return json(in_.number_or_date()); }
 
-    std::string match(const char* how, const base::JsonValue& value) const {
-        return cat(key_, "\"match\":{\"", how, "\":", json(value), "}}");
+    // `option` is the name of a member that is true, or null.
+    std::string match(const char* how, const base::JsonValue& value,
+                      const char* option = nullptr) const {
+        return cat(key_, "\"match\":{\"", how, "\":", json(value),
+                   option == nullptr ? "" : cat(",\"", option, "\":true"), "}}");
     }
 
-    std::string equals_any(const std::vector<base::JsonValue>& values) const {
+    // Parses `ignoring case` if it follows. Returns the option of `match`, or null.
+    const char* case_option() {
+        if (!in_.take_word("ignoring")) return nullptr;
+        if (!in_.take_word("case")) in_.expected("'case'");
+        return "ignore_case";
+    }
+
+    std::string match_text(const char* how, const base::JsonValue& text) {
+        return match(how, text, case_option());
+    }
+
+    std::string contains(const base::JsonValue& text) {
+        if (const char* option = case_option()) return match("substring", text, option);
+        if (!in_.take_word("with")) return match("text", text);
+        if (!in_.take_word("typos")) in_.expected("'typos'");
+        return match("text", text, "typos");
+    }
+
+    std::string equals_any(const std::vector<base::JsonValue>& values) {
+        const char* option = case_option();
+        const auto is_text = [](const base::JsonValue& each) {
+            return each.is(base::JsonKind::string);
+        };
+        if (option != nullptr && !std::ranges::all_of(values, is_text))
+            in_.wrong("'ignoring case' is only for text");
         std::vector<std::string> conditions;
         base::JsonValue matched = base::JsonValue::make_array();
         for (const base::JsonValue& value : values) {
@@ -159,8 +188,9 @@ class Parser {
                     cat(key_, "\"range\":{\"gte\":", number, ",\"lte\":", number, "}}"));
             }
         }
-        if (matched.items().size() == 1) conditions.push_back(match("value", matched.items()[0]));
-        if (matched.items().size() > 1) conditions.push_back(match("any", matched));
+        if (matched.items().size() == 1)
+            conditions.push_back(match("value", matched.items()[0], option));
+        if (matched.items().size() > 1) conditions.push_back(match("any", matched, option));
         return conditions.size() == 1 ? conditions[0] : clause("should", conditions);
     }
 

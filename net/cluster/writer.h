@@ -23,6 +23,10 @@ inline constexpr size_t kSizeInFormat0 = SIZE_MAX;
 template <typename T>
 inline constexpr size_t kSizeInFormat4 = SIZE_MAX;
 
+// The same for a struct whose later members change the result, so that it is unreadable with them.
+template <typename T>
+inline constexpr size_t kReadableInFormat4 = SIZE_MAX;
+
 // Specialise this for classes, with the static functions write(Writer&, const T&) and
 // read(Reader&, T&). For enums, it has the constants `first` and `last`.
 template <typename T>
@@ -57,6 +61,7 @@ class Writer {
             base::append_varint(bytes, static_cast<uint64_t>(value));
         } else {
             size_t count = count_of(value);
+            is_unreadable |= format <= 4 && count > kReadableInFormat4<T>;
             if (format <= 4) count = std::min(count, kSizeInFormat4<T>);
             if constexpr (kSizeInFormat0<T> != SIZE_MAX) {
                 if (format == 0) count = drop_newer(value, count);

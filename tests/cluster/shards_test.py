@@ -24,7 +24,8 @@ def sparse():
 
 
 def words():
-    return " ".join(RANDOM.choices(["the", "a", "oak", "elm", "Porto", *(f"x{i}" for i in range(30))], k=4))
+    return " ".join(RANDOM.choices(["the", "a", "oak", "elm", "Porto", "Porte", "ports", "sport",
+                                    *(f"x{i}" for i in range(30))], k=4))
 
 
 def point(name):
@@ -73,6 +74,13 @@ def some_search(depth=0):
     return search
 
 
+def with_typos():
+    text = words() + RANDOM.choice(["", " port", " sporto", " prote"])
+    return {"matches_key": "found", **RANDOM.choice([
+        {"query": {"text": {"query": text, "typos": True}}, "using": "text"},
+        {"query": {"ask": {"text": text, "vector": dense(), "typos": True}}, "using": "dot"}])}
+
+
 def some_read():
     shown = {"with_payload": RANDOM.choice([True, False, ["n"]]), "with_vector": RANDOM.choice([False, ["near"]])}
     page = {"filter": some_filter(), "limit": RANDOM.randrange(1, 40), **shown}
@@ -87,6 +95,10 @@ def some_read():
         *[("points/query", {**some_search(), **shown, "offset": RANDOM.randrange(3)})] * 4,
         ("points/query", {**page, "query": {"ask": {"text": words(), "vector": dense()}}, "offset": RANDOM.randrange(9),
                           "using": RANDOM.choice(["near", "dot"]), "score_threshold": RANDOM.choice([None, 0.5])}),
+        ("points/query", {**page, **with_typos(), "with_payload": True}),
+        ("points/query/groups", {**with_typos(), "group_by": "group", "limit": 3, "with_payload": ["text"]}),
+        ("points/count", {"filter": {"must": {"key": "text", "match": RANDOM.choice([
+            {"text": words()[1:], "typos": True}, {"wildcard": f"*{words()[-3:].upper()}", "ignore_case": True}])}}}),
         ("points/query/batch", {"searches": [some_search(), some_search()]}),
         ("points/query/groups", {"query": dense(), "using": "near", "group_by": "group", "limit": 4, **shown,
                                  "group_size": RANDOM.randrange(1, 20), "with_lookup": "other"}),

@@ -6,6 +6,10 @@ import pytest
 from cluster_support import Cluster, Load
 from server_support import Server, wait_until
 
+NEW_SEARCHES = [{"query": {"ask": {"text": "a Word", "vector": [1, 2]}}},
+                {"query": {"text": {"query": "wrod", "typos": True}}, "using": "text"},
+                {"query": {"text": "word"}, "using": "text", "with_payload": True, "matches_key": "found"},
+                {"filter": "text matches 'A W*' ignoring case"}, {"filter": "text contains wrod with typos"}]
 SEARCHES = [{"query": [1, 2], "with_payload": True}, {"query": {"text": "word"}, "using": "text"},
             {"prefetch": [{"query": [1, 2]}, {"query": [2, 1]}], "query": {"fusion": "dbsf"}}]
 
@@ -29,9 +33,9 @@ def use_everywhere(cluster, name):
             assert other.send("GET", own).result["points_count"] == 9
             assert all(len(other.send("POST", f"{own}/points/query", each).result["points"]) == 9 for each in SEARCHES)
             if any(other is cluster[each] for each in cluster.nodes.keys() - cluster.old):
-                asked = {"query": {"ask": {"text": "a Word", "vector": [1, 2]}}}
-                reply = other.send("POST", f"{own}/points/query", asked)
-                assert b"finish the upgrade" in reply.body or len(reply.result["points"]) == 9
+                for search in NEW_SEARCHES:
+                    reply = other.send("POST", f"{own}/points/query", search)
+                    assert b"finish the upgrade" in reply.body or len(reply.result["points"]) == 9
             assert other.send("POST", f"{own}/points/payload?wait=true", {"points": [99], "payload": {}}).status == 404
             assert other.send("PUT", own, {"vectors": {}}).status == 409
 

@@ -1,7 +1,7 @@
 # Runs the same cases with the interface of each language. README.md describes them.
 conformance_cases = files('aliases.json', 'batches.json', 'changes.json', 'collections.json', 'databases.json',
   'embeddings.json', 'filters.json', 'indexes.json', 'payloads.json', 'points.json', 'queries.json', 'reads.json',
-  'search.json', 'transactions.json', 'values.json', 'vectors.json')
+  'search.json', 'texts.json', 'transactions.json', 'values.json', 'vectors.json')
 conformance_deps = [grape_dep, json_c_dep, cc.find_library('m', required: false)]
 conformance_lib = static_library('conformance', 'cases.c', '../capi/support.c',
   include_directories: root_inc, dependencies: conformance_deps,

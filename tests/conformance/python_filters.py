@@ -55,6 +55,8 @@ def make_check(field, check, condition):
             (name, value), = match.items()
             method = getattr(field, MATCHES.get(name, name), None)
             return method(value) if method else Filter(condition)
+        case {"match": {"wildcard": str(pattern), "ignore_case": True}}:
+            return field.wildcard(pattern, ignore_case=True)
         case {"range": {**bounds}} if len(bounds) == 1:
             (name, value), = bounds.items()
             return BOUNDS[name](field, value)

@@ -71,6 +71,8 @@ GAPS = [
     Gap("extensions", GRPC, "the messages have no if_not_exists, ttl_field, recall or model of a vector",
         lambda step: has_member(step["arguments"], "if_not_exists", "ttl_field", "recall")
         or (step["call"] == "get_collection" and has_member(step.get("result"), "model"))),
+    Gap("forgiving_text", GRPC, "the messages have no ask, typos, matches_key, wildcard or ignore_case",
+        lambda step: has_member(step["arguments"], "ask", "typos", "matches_key", "wildcard", "ignore_case")),
     Gap("bytes_and_bits", GRPC, "the client's messages have no int8 and no Hamming distance", has_own_types),
     Gap("change_feed", GRPC, "the messages have no change_feed_commits, and gRPC has the feed only as a stream",
         lambda step: step["call"] == "get_changes" or has_member(step["arguments"], "change_feed_commits")),

@@ -13,6 +13,10 @@ GROUPS = {"group_by": "n", "group_size": 2, "with_lookup": {"collection": "named
 CONDITIONS = [
     *({"key": "tag", "match": each} for each in ({"value": "tag1"}, {"any": ["a"]}, {"except": [1]}, {"prefix": "t"})),
     *({"key": "text", "match": {kind: "word"}} for kind in ("text", "text_any", "phrase", "substring")),
+    *({"key": "text", "match": {kind: "wrod", "typos": True}} for kind in ("text", "text_any")),
+    *({"key": "text", "match": {kind: "W", "ignore_case": True}}
+      for kind in ("value", "prefix", "substring", "wildcard")),
+    {"key": "text", "match": {"any": ["W"], "ignore_case": True}},
     {"key": "price", "range": {"gt": 0.5, "lte": None}}, {"key": "day", "range": {"lt": "2024-02-09T00:00:00Z"}},
     {"key": "at", "geo_radius": {"center": PLACE, "radius": 1e6}},
     {"key": "at", "geo_bounding_box": {"top_left": PLACE, "bottom_right": {"lon": 9, "lat": -9}}},
@@ -37,9 +41,10 @@ QUERIES = [
         {"nearest": [1, 2], "mmr": {"diversity": 0.5, "candidates_limit": 10}}, {"context": [PAIR]},
         {"recommend": {"positive": [1], "negative": [[0, 1]], "strategy": "best_score"}},
         {"discover": {"target": 2, "context": PAIR}},
-        {"ask": {"text": "word", "vector": [1, 2], "field": "text", "weight": 2}},
+        {"ask": {"text": "word", "vector": [1, 2], "field": "text", "weight": 2, "typos": True}},
         {"relevance_feedback": {"target": 1, "feedback": [{"example": 2, "score": 1}, {"example": 3, "score": 0}],
                                 "strategy": {"naive": {"a": 1, "b": 1, "c": 1}}}})),
+    {"query": {"text": {"query": "wrod", "typos": True}}, "using": "text", "with_payload": True, "matches_key": "at"},
     {"query": 1, "using": "sparse", "params": {"max_sparse_dims": 1}},
     {"query": {"ask": {"text": "word", "model": "bm25", "options": {}, "field": "text"}}, "using": "sparse"},
     {"query": {"fusion": "rrf"}, "prefetch": [{"prefetch": TWO, **TWO[0]}, {}], "with_prefetch_scores": True},

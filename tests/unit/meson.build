@@ -32,6 +32,7 @@ unit_tests = {
     'core/index/field/field_values_test.cc', 'core/index/field/geo_test.cc', 'core/index/field/row_bitset_test.cc',
     'core/index/field/packed_block_test.cc',
     'core/index/field/token_postings_test.cc', 'core/index/text/bm25_vector_test.cc',
+    'core/index/text/patterns_test.cc', 'core/index/text/typos_test.cc',
     'core/index/text/tokenizer_test.cc', 'core/query/explain_filter_test.cc', 'core/query/field_condition_test.cc',
     'core/query/column_check_test.cc', 'core/query/field_column_test.cc',
     'core/query/field_order_test.cc', 'core/query/nearest_search_test.cc', 'core/query/payload_check_test.cc',

@@ -6,6 +6,8 @@ from openapi_values import IDS, PATH, VECTOR_NAME
 
 PLACE = ref("GeoPoint")
 CONDITIONS = one_or_many(ref("Condition"), "filter_conditions_max")
+MATCH_LIST = array(either(TEXT, INTEGER), "filter_values_max")
+TYPOS = about("words may have typing errors", FLAG)
 EXAMPLE = ref("Example")
 EXAMPLES = array(EXAMPLE, "examples_max")
 PAIRS = one_or_many(ref("ContextPair"), "examples_max")
@@ -44,15 +46,17 @@ FILTERS: dict[str, Json] = {
         geo_polygon=closed("exterior", exterior=ref("GeoRing"), interiors=about("holes", array(ref("GeoRing")))),
         values_count=about("bounds of the number of values", bounds(COUNT)), is_empty=FLAG, is_null=FLAG,
     )) | {"minProperties": 2},
-    "Match": choice(**{
-        "value": about("a value is equal to this", either(TEXT, INTEGER, FLAG)),
-        "any": about("a value is one of these", array(either(TEXT, INTEGER), "filter_values_max")),
-        "except": about("a value is none of these", array(either(TEXT, INTEGER), "filter_values_max")),
-        "text": about("a text has all of these words", TEXT),
-        "text_any": about("a text has one of these words", TEXT),
-        "phrase": about("a text has these words in this order", TEXT),
-        "prefix": about("a string begins with this", TEXT),
-        "substring": about("a string contains this", TEXT)}),
+    "Match": either(
+        closed("value", value=about("a value is equal to this", either(TEXT, INTEGER, FLAG)), ignore_case=FLAG),
+        closed("any", any=about("a value is one of these", MATCH_LIST), ignore_case=FLAG),
+        closed("except", **{"except": about("a value is none of these", MATCH_LIST)}),
+        closed("text", text=about("a text has all of these words", TEXT), typos=TYPOS),
+        closed("text_any", text_any=about("a text has one of these words", TEXT), typos=TYPOS),
+        closed("phrase", phrase=about("a text has these words in this order", TEXT)),
+        closed("prefix", prefix=about("a string begins with this", TEXT), ignore_case=FLAG),
+        closed("substring", substring=about("a string contains this", TEXT), ignore_case=FLAG),
+        closed("wildcard", wildcard=about("a whole string matches this pattern with `*` and `?`", TEXT),
+               ignore_case=FLAG)),
     "GeoPoint": closed("lon lat", lon=NUMBER | {"minimum": -180, "maximum": 180},
                        lat=NUMBER | {"minimum": -90, "maximum": 90}),
     "GeoRing": about("The last point is the same as the first.",
@@ -85,10 +89,10 @@ QUERIES: dict[str, Json] = {
             dbsf=about("distribution-based score fusion", closed(weights=WEIGHTS)),
             sample=about("randomly chosen points", words("random")),
             text=about("ranks the payload field `using` by BM25", either(TEXT, closed(
-                "query", query=TEXT,
+                "query", query=TEXT, typos=TYPOS,
                 scoring=closed("bm25", bm25=closed(k=NUMBER | {"minimum": 0, "maximum": 10**9}, b=SHARE))))),
             ask=about("ranks by meaning and by words; needs either `model` or `vector`", closed(
-                "text", text=TEXT, model=TEXT, options=OBJECT, vector=ref("Vector"),
+                "text", text=TEXT, model=TEXT, options=OBJECT, vector=ref("Vector"), typos=TYPOS,
                 field=about("the payload field with the words", TEXT),
                 weight=about("of the words", NUMBER | {"minimum": 0, "maximum": 1000}))),
         )["anyOf"])),

@@ -174,6 +174,11 @@ export class Field {
     return this.#check('match', { substring: text });
   }
 
+  /** Matches whole strings. `*` stands for any characters and `?` for one; a backslash escapes them. */
+  wildcard(pattern: string): Filter {
+    return this.#check('match', { wildcard: pattern });
+  }
+
   /** Matches geographic points less than `radius` metres from `center`. */
   geoRadius(center: GeoPoint, radius: number): Filter {
     return this.#check('geo_radius', { center, radius });

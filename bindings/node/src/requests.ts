@@ -483,6 +483,11 @@ export interface QueryPoints {
   prefetch?: Prefetch | readonly Prefetch[];
   /** Where the points are whose ids are in `query`. Default: in this collection. */
   lookup_from?: LookupFrom;
+  /**
+   * A key that is added to the returned payloads, with the positions of the words found. Default:
+   * none.
+   */
+  matches_key?: string;
 }
 
 /** Runs several searches. */
@@ -611,6 +616,11 @@ export interface QueryGroups {
   prefetch?: Prefetch | readonly Prefetch[];
   /** Where the points are whose ids are in `query`. Default: in this collection. */
   lookup_from?: LookupFrom;
+  /**
+   * A key that is added to the returned payloads, with the positions of the words found. Default:
+   * none.
+   */
+  matches_key?: string;
   /** The payload field; its values are strings or integers. */
   group_by: string;
   /** Maximum number of points in a group. Default: `3`. */

@@ -77,7 +77,7 @@ def _prefetch_json(value: Prefetch) -> list[Any]:
     return found
 
 
-def _by_words(search: dict[str, Any], text: Mapping[str, str], candidates: int) -> dict[str, Any]:
+def _by_words(search: dict[str, Any], text: Mapping[str, str], candidates: int, typos: bool) -> dict[str, Any]:
     """Returns a search that ranks payload fields by words. If `search` has a query, or there are several
     fields, it combines the rankings."""
     if not isinstance(text, Mapping) or not text:
@@ -86,7 +86,8 @@ def _by_words(search: dict[str, Any], text: Mapping[str, str], candidates: int) 
     if search["prefetch"]:
         raise InvalidError('text: cannot be combined with prefetch; add {"query": {"text": ...}} to it')
     searches = [] if search["query"] is None else [search]
-    searches += [{"query": {"text": words}, "using": field} for field, words in text.items()]
+    searches += [{"query": {"text": {"query": words, "typos": True} if typos else words}, "using": field}
+                 for field, words in text.items()]
     if len(searches) == 1:
         return searches[0]
     return {"query": {"fusion": "rrf"},
@@ -96,13 +97,15 @@ def _by_words(search: dict[str, Any], text: Mapping[str, str], candidates: int) 
 def search_body(query: Query | None, text: Mapping[str, str] | None, prefetch: Prefetch | None, *,
                 limit: int, offset: int = 0, filter: FilterLike | None, using: str,
                 lookup_from: Mapping[str, str] | None, score_threshold: float | None, exact: bool,
-                ef: int | None, recall: float | None) -> dict[str, Any]:
+                ef: int | None, recall: float | None, typos: bool = False) -> dict[str, Any]:
     """Returns the members that describe what to search for."""
     search = {"query": query_json(query), "using": using, "lookup_from": lookup_from,
               "prefetch": None if prefetch is None else _prefetch_json(prefetch),
               "params": {"exact": exact, "hnsw_ef": ef, "recall": recall}}
     if text is not None:
-        search = _by_words(search, text, max(limit, CANDIDATES))
+        search = _by_words(search, text, max(limit, CANDIDATES), typos)
+    elif typos:
+        raise InvalidError("typos: requires text")
     return {**search, "limit": limit, "offset": offset, "filter": filter_json(filter),
             "score_threshold": score_threshold}
 

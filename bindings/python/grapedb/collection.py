@@ -217,7 +217,8 @@ class Collection(_CollectionWrites):
                payload: PayloadSelection = True, vectors: VectorSelection = False, using: str = "",
                offset: int = 0, score_threshold: float | None = None, exact: bool = False,
                ef: int | None = None, recall: float | None = None, prefetch: Prefetch | None = None,
-               lookup_from: Mapping[str, str] | None = None) -> Points[Hit]:
+               lookup_from: Mapping[str, str] | None = None, typos: bool = False,
+               matches_key: str | None = None) -> Points[Hit]:
         """Finds the points whose vectors are nearest to `query`, nearest first.
 
         >>> words.search([0.9, 0.1], limit=2, filter=Field("rank") >= 3)
@@ -248,15 +249,19 @@ class Collection(_CollectionWrites):
                 `{"fusion": "rrf"}`.
             lookup_from: Where the points are whose ids are in `query`, if not in this collection:
                 `{"collection": name, "vector": name}`.
+            typos: Also finds the words of `text` with typing errors.
+            matches_key: Adds this key to the returned payloads, with the positions of the words that were found:
+                `{"title": [{"index": 0, "start": 4, "end": 9}]}`.
         """
-        if type(query) in searches.PLAIN_VECTORS and text is None and prefetch is None and lookup_from is None:
+        is_plain = prefetch is None and not typos and matches_key is None
+        if type(query) in searches.PLAIN_VECTORS and text is None and is_plain and lookup_from is None:
             found = self._connection.search(
                 query, self.name, self._transaction, limit,
                 None if filter is None else searches.filter_text(filter), payload, vectors, using, offset,
                 score_threshold, exact, ef, recall)
             if found is not None:
                 return found
-        elif query is None and prefetch is None and (words := searches.words_query(text)) is not None:
+        elif query is None and is_plain and (words := searches.words_query(text)) is not None:
             found = self._connection.search(
                 words[1], self.name, self._transaction, limit,
                 None if filter is None else searches.filter_text(filter), payload, vectors, words[0], offset,
@@ -265,7 +270,9 @@ class Collection(_CollectionWrites):
                 return found
         body = searches.search_body(
             query, text, prefetch, limit=limit, offset=offset, filter=filter, using=using,
-            lookup_from=lookup_from, score_threshold=score_threshold, exact=exact, ef=ef, recall=recall)
+            lookup_from=lookup_from, score_threshold=score_threshold, exact=exact, ef=ef, recall=recall, typos=typos)
+        if matches_key is not None:
+            body["matches_key"] = matches_key
         try:
             reply = self._read("query_points", {**body, **searches.parts(payload, vectors)})
         except Error as error:
@@ -275,7 +282,8 @@ class Collection(_CollectionWrites):
 
     def ask(self, question: str, limit: int = 10, *, filter: FilterLike | None = None,
             rerank: Reranker | None = None, candidates: int = 30, offset: int = 0, weight: float = 1,
-            score_threshold: float | None = None) -> Points[Hit]:
+            score_threshold: float | None = None, typos: bool = False, matches_key: str | None = None
+            ) -> Points[Hit]:
         """Searches by meaning and by words, in a collection that was created with `model` and `text_field`.
         A score is the similarity of the vectors, plus a bonus for words that set the text apart, such as a name.
 
@@ -285,13 +293,15 @@ class Collection(_CollectionWrites):
             rerank: Sorts the best `candidates` again, and gives their scores. It takes the question and their
                 texts; `embedders.local_reranker()` returns such a function.
             offset: The number of results to skip. Pages with `rerank` are stable only within `candidates`.
+            typos, matches_key: As in `search()`.
         """
         settings = text_search.settings_of(self._config())
         self._connection.call(self._connection.need_model, settings.model)
         hits = self.search({"ask": {"text": question, "model": settings.model, "field": settings.path,
-                                    "weight": weight}},
+                                    "weight": weight, "typos": typos}},
                            max(offset + limit, candidates) if rerank else limit, offset=0 if rerank else offset,
-                           filter=filter, using=settings.vector, score_threshold=score_threshold)
+                           filter=filter, using=settings.vector, score_threshold=score_threshold,
+                           matches_key=matches_key)
         if rerank is None:
             return hits
         return self._connection.call(text_search.reranked, hits, question, settings.field, rerank, limit, offset)

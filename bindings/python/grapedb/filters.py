@@ -199,36 +199,46 @@ class Field:
         bounds = _bounds(gt, gte, lt, lte)
         return self._check("range", {name: _with_both_forms(name, value) for name, value in bounds.items()})
 
-    def isin(self, values: Iterable[str | int]) -> Filter:
-        """Matches values in the list."""
-        return self._check("match", {"any": _items(values, "isin")})
+    def _match(self, name: str, value: object, **options: bool) -> Filter:
+        return self._check("match", {name: value} | {option: True for option, is_set in options.items() if is_set})
+
+    def isin(self, values: Iterable[str | int], *, ignore_case: bool = False) -> Filter:
+        """Matches values in the list. With `ignore_case`, they must be strings."""
+        return self._match("any", _items(values, "isin"), ignore_case=ignore_case)
 
     def notin(self, values: Iterable[str | int]) -> Filter:
         """Matches values that are neither in the list nor null. Unlike `~field.isin(values)`, does
         not match points without the field, but arrays with at least one other element."""
         return self._check("match", {"except": _items(values, "notin")})
 
-    def text(self, text: str) -> Filter:
+    def text(self, text: str, *, typos: bool = False) -> Filter:
         """Matches strings that contain `text`. With an index of type "text", matches strings that
-        contain all words of `text`."""
-        return self._check("match", {"text": text})
+        contain all words of `text`. With `typos`, it always compares words, which may have typing errors."""
+        return self._match("text", text, typos=typos)
 
-    def text_any(self, text: str) -> Filter:
+    def text_any(self, text: str, *, typos: bool = False) -> Filter:
         """Matches strings that contain at least one of the words in `text`."""
-        return self._check("match", {"text_any": text})
+        return self._match("text_any", text, typos=typos)
 
     def phrase(self, text: str) -> Filter:
         """Matches strings that contain `text`. With an index of type "text" that has
         `phrase_matching`, matches the words of `text` in the same order."""
         return self._check("match", {"phrase": text})
 
-    def prefix(self, text: str) -> Filter:
+    def prefix(self, text: str, *, ignore_case: bool = False) -> Filter:
         """Matches strings that start with `text`."""
-        return self._check("match", {"prefix": text})
+        return self._match("prefix", text, ignore_case=ignore_case)
 
-    def substring(self, text: str) -> Filter:
+    def substring(self, text: str, *, ignore_case: bool = False) -> Filter:
         """Matches strings that contain `text`."""
-        return self._check("match", {"substring": text})
+        return self._match("substring", text, ignore_case=ignore_case)
+
+    def wildcard(self, pattern: str, *, ignore_case: bool = False) -> Filter:
+        """Matches whole strings. `*` stands for any characters and `?` for one; a backslash escapes them.
+
+        >>> documents = Field("file").wildcard("*.pdf", ignore_case=True)
+        """
+        return self._match("wildcard", pattern, ignore_case=ignore_case)
 
     def geo_radius(self, center: GeoPoint, radius: float) -> Filter:
         """Matches geographic points less than `radius` metres from `center`.

@@ -52,6 +52,12 @@ struct Kinds {
     List operator()(const query::MatchText& match) const {
         return match.kind == query::MatchText::Kind::prefix ? List{FieldKind::keyword} : List{};
     }
+    // Substrings are mostly searched in long texts, whose index would be as large as they are.
+    List operator()(const query::MatchPattern& match) const {
+        using Kind = query::MatchPattern::Kind;
+        return match.kind == Kind::any || match.kind == Kind::prefix ? List{FieldKind::keyword}
+                                                                     : List{};
+    }
     List operator()(const query::Range&) const { return {FieldKind::integer, FieldKind::floating}; }
     List operator()(const query::DatetimeRange&) const { return {FieldKind::datetime}; }
     List operator()(const query::ValuesCount&) const {

@@ -124,25 +124,6 @@ Status plan_field(const Search& search, const request::OrderBy& order) {
     return {};
 }
 
-// Returns the `text_field` of the collection's metadata, or else its only field with a text index.
-Result<std::string> text_field_of(const ShardReader& reader, const FieldPath& at) {
-    const request::CollectionConfig config = reader.collection().config();
-    const base::JsonValue* named = config.metadata.find("text_field");
-    std::vector<std::string> fields;
-    for (const snapshot::Collection::Field& each : reader.collection().fields()) {
-        if (each.schema.automatic || each.type.kind != index::field::FieldKind::text) continue;
-        const std::string path = each.path.to_string();
-        if (named != nullptr && named->is(base::JsonKind::string) &&
-            (path == named->as_string() || path == base::cat("\"", named->as_string(), "\"")))
-            return path;
-        fields.push_back(path);
-    }
-    if (fields.size() == 1) return fields[0];
-    return Status::make_invalid(
-        at.say(fields.empty() ? "no field has a text index; create an index of type text"
-                              : "is required, because several fields have a text index"));
-}
-
 Status plan_text(const Search& search, const request::TextRanking& query, const FieldPath& at,
                  request::SearchPart* part) {
     if (search.params.idf != nullptr) {
@@ -151,7 +132,7 @@ Status plan_text(const Search& search, const request::TextRanking& query, const 
     const FieldPath here(at, query.is_question ? "query.ask.field" : "using");
     std::string name = search.using_vector;
     if (name.empty() && query.is_question) {
-        GRAPE_ASSIGN(name, text_field_of(search.reader, here));
+        GRAPE_ASSIGN(name, text_indexes_of(search.reader.collection()).default_field(here));
     } else if (name.empty()) {
         return Status::make_invalid(
             here.say("a search by words needs a payload field; to search by meaning, add `model` "
@@ -162,15 +143,14 @@ Status plan_text(const Search& search, const request::TextRanking& query, const 
         return Status::make_invalid(here.say("field '", field.to_string(),
                                              "' has no text index; create an index of type text"));
     }
+    query::TextQuery text{std::move(field), query.text, query.k, query.b};
+    text.is_question = query.is_question;
+    text.typos = query.typos;
     if (part != nullptr && part->counts_words) {
-        GRAPE_ASSIGN(part->words, query::count_words(search.reader.shard(), {field, query.text}));
+        GRAPE_ASSIGN(part->words, query::count_words(search.reader.shard(), text));
     }
-    search.stage.order = query::ByText{std::move(field),
-                                       query.text,
-                                       query.k,
-                                       query.b,
-                                       part != nullptr && part->words ? &*part->words : nullptr,
-                                       query.is_question};
+    if (part != nullptr && part->words) text.words = &*part->words;
+    search.stage.order = query::ByText{std::move(text)};
     return {};
 }
 

@@ -61,6 +61,11 @@ const std::vector<query::MatchScalar>* list_of(const query::Condition& condition
     return except == nullptr ? nullptr : &except->values;
 }
 
+const query::MatchPattern* pattern_of(const query::Condition& condition) {
+    const auto* field = std::get_if<query::FieldCondition>(&condition);
+    return field == nullptr ? nullptr : std::get_if<query::MatchPattern>(&field->check);
+}
+
 // Whether an index with these settings supports a check. The rules are those of Qdrant, although
 // the options `lookup`, `range` and `prefix` do not change Grape's indexes.
 struct Supports {
@@ -85,6 +90,11 @@ struct Supports {
         if (check.kind == Kind::prefix)
             return is(FieldKind::keyword) && schema.prefix.value_or(false);
         return is(FieldKind::text) && (check.kind != Kind::phrase || schema.text.phrase_matching);
+    }
+    bool operator()(const query::MatchPattern& check) const {
+        using Kind = query::MatchPattern::Kind;
+        return is(FieldKind::keyword) && check.kind != Kind::substring &&
+               (check.kind == Kind::any || schema.prefix.value_or(false));
     }
     bool operator()(const query::Range&) const {
         return is(FieldKind::floating) || (is(FieldKind::integer) && schema.range.value_or(true));
@@ -181,6 +191,8 @@ FilterSize size_of(const query::Filter& filter) {
         ++size.conditions;
         uint64_t values = 0;
         if (const std::vector<query::MatchScalar>* list = list_of(condition)) values = list->size();
+        if (const query::MatchPattern* pattern = pattern_of(condition))
+            values = pattern->texts.size();
         if (const auto* ids = std::get_if<query::HasId>(&condition)) values = ids->ids.size();
         size.values_max = std::max(size.values_max, values);
     });
@@ -191,7 +203,8 @@ bool names_tenant(const snapshot::Collection& collection, const query::Filter& f
     bool found = false;
     visit_leaves(filter, "", [&](const query::Condition& condition, const std::string& prefix) {
         const FieldSchema* schema = schema_of(collection, key_of(condition, prefix));
-        found |= schema != nullptr && schema->is_tenant.value_or(false);
+        found |= schema != nullptr && schema->is_tenant.value_or(false) &&
+                 pattern_of(condition) == nullptr;
     });
     return found;
 }

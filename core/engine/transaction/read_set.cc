@@ -21,6 +21,7 @@ struct ValueCount {
     }
     size_t operator()(const query::MatchAny& check) const { return check.values.size(); }
     size_t operator()(const query::MatchExcept& check) const { return check.values.size(); }
+    size_t operator()(const query::MatchPattern& check) const { return check.texts.size(); }
     size_t operator()(const index::field::GeoPolygon& check) const {
         size_t points = check.exterior.size();
         for (const auto& ring : check.interiors) points += ring.size();

@@ -31,6 +31,9 @@ struct Matcher {
     bool operator()(const KeyRange& range) const {
         return any_key(keys, [&](std::string_view key) { return range.contains(key); });
     }
+    bool operator()(const KeyScan& scan) const {
+        return any_key(keys, [&](std::string_view key) { return scan.passes(key); });
+    }
     bool operator()(const GeoArea& area) const {
         return any_key(keys, [&](std::string_view key) { return area.contains(geo_of_key(key)); });
     }
@@ -68,6 +71,10 @@ class Encoder {
         text(range.low);
         number(range.high.has_value() ? 1 : 0);
         if (range.high.has_value()) text(*range.high);
+    }
+    void operator()(const KeyScan& scan) {
+        (*this)(scan.range);
+        text(scan.name);
     }
     void operator()(const GeoArea& area) {
         number(area.shape.index());

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -40,6 +41,18 @@ struct TokenMatch {
     enum class Kind : uint8_t { all, any, phrase } kind = Kind::all;
     std::vector<std::string> tokens;
 };
+// Matches rows with at least one key in `range` that passes `test`. It reads all keys in the range.
+struct KeyScan {
+    KeyRange range;
+    std::function<bool(std::string_view key)> test;
+    std::string name;  // of the test: scans with the same name and range find the same rows
+    // After it has returned an error, it always does, and the rows found are incomplete.
+    std::function<base::Status()> check_stop = [] { return base::Status(); };
+
+    bool passes(std::string_view key) const {
+        return range.contains(key) && check_stop().ok() && test(key);
+    }
+};
 // Matches rows with first <= values_count <= last. Rows with FieldFacts::has_several never match;
 // the caller must test their payloads.
 struct CountRange {
@@ -56,7 +69,8 @@ struct RowFact {
 
 // A KeyRange (field_key.h) matches rows with at least one key in the range. It is used for numbers,
 // datetimes and prefixes of strings.
-using FieldLookup = std::variant<KeySet, KeyRange, GeoArea, TokenMatch, CountRange, RowFact>;
+using FieldLookup =
+    std::variant<KeySet, KeyRange, GeoArea, TokenMatch, CountRange, RowFact, KeyScan>;
 
 // Tests a single row, given its facts and keys.
 bool matches(const FieldLookup& lookup, const FieldFacts& facts, const KeyList& keys);

@@ -43,6 +43,12 @@ class FieldOverlay::Search {
         }
     }
     void operator()(const KeyRange& range) { visit(range, &Search::add); }
+    void operator()(const KeyScan& scan) {
+        for (auto each = overlay_.by_key_.lower_bound(scan.range.low);
+             each != overlay_.by_key_.end() && scan.range.contains(each->first); ++each) {
+            if (scan.passes(each->first)) add(each->second);
+        }
+    }
     void operator()(const GeoArea& area) {
         for (const KeyRange& range : area.cover()) visit(range, &Search::add_matching);
     }

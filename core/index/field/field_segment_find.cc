@@ -73,7 +73,21 @@ class Finder {
     }
     Status operator()(const GeoArea& area) {
         GRAPE_ASSIGN(const std::vector<OrdinalRange> ranges, ordinals_of(section_, area));
-        for (const OrdinalRange& range : ranges) GRAPE_TRY(find_points(area, range));
+        const auto is_inside = [&area](std::string_view key) {
+            return area.contains(geo_of_key(key));
+        };
+        for (const OrdinalRange& range : ranges) GRAPE_TRY(find_keys(range, is_inside));
+        return {};
+    }
+    Status operator()(const KeyScan& scan) {
+        GRAPE_ASSIGN(const OrdinalRange ordinals, ordinals_of(section_, scan.range));
+        constexpr uint32_t kKeysPerCheck = 256;
+        for (uint64_t first = ordinals.first; first < ordinals.last; first += kKeysPerCheck) {
+            GRAPE_TRY(scan.check_stop());
+            const auto last =
+                static_cast<uint32_t>(std::min<uint64_t>(first + kKeysPerCheck, ordinals.last));
+            GRAPE_TRY(find_keys({static_cast<uint32_t>(first), last}, scan.test));
+        }
         return {};
     }
     Status operator()(const TokenMatch& match);
@@ -122,7 +136,8 @@ class Finder {
     template <typename Lookup>
     Status find_rows(const Lookup& lookup);
     Status find_except(const std::vector<uint32_t>& ordinals);
-    Status find_points(const GeoArea& area, OrdinalRange range);
+    template <typename Test>
+    Status find_keys(OrdinalRange range, const Test& test);
     // Returns the rows that are in all spans. Starts with the shortest, to keep few candidates.
     Result<std::vector<uint32_t>> intersect(std::vector<PartSpan> spans);
     Status find_phrase(const std::vector<uint32_t>& phrase, const std::vector<uint32_t>& rows);
@@ -190,20 +205,22 @@ Status Finder::find_except(const std::vector<uint32_t>& ordinals) {
     return give(OrdinalRange{first, section_.value_count()});
 }
 
-Status Finder::find_points(const GeoArea& area, OrdinalRange range) {
+template <typename Test>
+Status Finder::find_keys(OrdinalRange range, const Test& test) {
     ValueScan scan(section_, range.first, range.last);
-    // Adjacent values inside the area have adjacent postings, so read them together.
+    // Adjacent values have adjacent postings, so read them together.
     PartSpan inside;
     for (;;) {
         GRAPE_ASSIGN(const bool more, scan.next());
-        const bool is_inside = more && area.contains(geo_of_key(scan.key()));
+        const bool is_inside = more && test(scan.key());
+        if (more && !is_inside) continue;
         if (is_inside && inside.end == scan.postings().begin) {
             inside.end = scan.postings().end;
             continue;
         }
         GRAPE_TRY(give(inside));
         if (!more) return {};
-        inside = is_inside ? scan.postings() : PartSpan{};
+        inside = scan.postings();
     }
 }
 
@@ -290,6 +307,11 @@ class Estimator {
         if (ordinals.empty()) return FieldEstimate{};
         GRAPE_ASSIGN(const PartSpan span, section_.postings_of(ordinals.first, ordinals.last));
         return estimate_union(header_, span.size(), 0);
+    }
+    Result<FieldEstimate> operator()(const KeyScan& scan) {
+        GRAPE_ASSIGN(FieldEstimate out, (*this)(scan.range));
+        out.min = 0;
+        return out;
     }
     Result<FieldEstimate> operator()(const GeoArea& area) {
         GRAPE_ASSIGN(const std::vector<OrdinalRange> ranges, ordinals_of(section_, area));

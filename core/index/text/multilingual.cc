@@ -160,6 +160,10 @@ class Splitter {
 
 }  // namespace
 
+bool is_paired(char32_t character) {
+    return script_of(character, false) == Script::paired;
+}
+
 void split_multilingual(std::string_view text, bool as_qdrant,
                         const std::function<void(std::string&, Piece)>& visit) {
     Splitter(as_qdrant, visit).run(text);

@@ -17,6 +17,9 @@ enum class Piece : uint8_t {
     lone_character  // of a script without spaces
 };
 
+// Whether an index has pairs of this character.
+bool is_paired(char32_t character);
+
 // With `as_qdrant`, words are in lower case and decomposed, contain symbols, and have a letter, and
 // Korean is not split into pairs. Otherwise `text` must be in NFC. `visit` may change the string.
 void split_multilingual(std::string_view text, bool as_qdrant,

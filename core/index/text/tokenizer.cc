@@ -44,24 +44,31 @@ void split(std::string_view text, Divides&& divides, Word&& visit) {
     if (end != from) visit(std::string_view(from, static_cast<size_t>(end - from)));
 }
 
-// Splits a sequence of word characters further if it contains a script written without spaces: each
-// character of such a script becomes a word, together with its combining marks.
+// Splits a sequence of word characters further: each character that `stands_alone` becomes a word,
+// together with those after it that `combines`.
 template <typename Word>
-void split_unspaced(std::string_view run, Word&& visit) {
+void split_characters(std::string_view run, bool (*stands_alone)(char32_t),
+                      bool (*combines)(char32_t), Word&& visit) {
     size_t from = 0;
-    bool alone = false;  // the word at `from` is a single unspaced character
+    bool alone = false;  // the word at `from` is a single character
     for (std::string_view rest = run; !rest.empty();) {
         const size_t here = run.size() - rest.size();
         const char32_t character = take_character(rest);
         const bool joins =
-            here == from || is_mark(character) || (!alone && !is_unspaced(character));
+            here == from || combines(character) || (!alone && !stands_alone(character));
         if (!joins) {
             visit(run.substr(from, here - from));
             from = here;
         }
-        if (here == from) alone = is_unspaced(character);
+        if (here == from) alone = stands_alone(character);
     }
     if (from < run.size()) visit(run.substr(from));
+}
+
+// Includes what normalisation joins with the character before it: Korean vowels and final
+// consonants, and the voicing marks of narrow katakana.
+bool is_part_of_character(char32_t character) {
+    return is_mark(character) || is_within(character, {{0x1160, 0x11FF}, {0xFF9E, 0xFF9F}});
 }
 
 // Splits a name before each capital letter that begins a word: get|HTTP|Code, but URLs.
@@ -160,6 +167,32 @@ class Words : public Tokenizer {
         });
     }
 
+    // Tokens come from the normalised text, whose positions differ. So this tokenises each word of
+    // the original on its own.
+    void locate(std::string_view text, const VisitPlace& visit) const override {
+        const auto visit_part = [&](std::string_view part) {
+            const auto begin = static_cast<size_t>(part.data() - text.data());
+            document(part,
+                     [&](std::string_view token) { visit(token, begin, begin + part.size()); });
+        };
+        const auto divides = [this](char32_t c) {
+            if (options_.tokenizer == Kind::whitespace) return is_white_space(c);
+            return !is_word_character(c) && !is_alphanumeric(c) && !is_mark(c) &&
+                   (c != '_' || options_.tokenizer != Kind::code);
+        };
+        split(text, divides, [&](std::string_view run) {
+            if (options_.tokenizer != Kind::multilingual) return visit_part(run);
+            if (is_version_1_) return split_characters(run, is_unspaced, is_mark, visit_part);
+            const char* previous = nullptr;
+            split_characters(run, is_paired, is_part_of_character, [&](std::string_view part) {
+                if (previous != nullptr)
+                    locate_pair(text, {previous, part.data() + part.size()}, visit);
+                visit_part(part);
+                previous = part.data();
+            });
+        });
+    }
+
     // In Qdrant, a stop word with an accent has no effect on tokens without accents.
     void add_stopword(std::string_view word, bool is_custom) {
         std::string normal(word);
@@ -178,6 +211,14 @@ class Words : public Tokenizer {
 
   private:
     using VisitWord = std::function<void(std::string&, Piece)>;
+
+    void locate_pair(std::string_view text, std::string_view pair, const VisitPlace& visit) const {
+        const auto begin = static_cast<size_t>(pair.data() - text.data());
+        each_word(pair, true, [&](std::string& token, Piece piece) {
+            if (piece == Piece::pair && make_token(token, piece, true))
+                visit(token, begin, begin + pair.size());
+        });
+    }
 
     std::vector<std::string> tokens_of(std::string_view text, bool with_characters) const {
         std::vector<std::string> tokens;
@@ -237,7 +278,9 @@ class Words : public Tokenizer {
         } else if (is_version_1_) {
             split(
                 text, [](char32_t c) { return !is_word_character(c) && !is_mark(c); },
-                [&whole](std::string_view run) { split_unspaced(run, whole); });
+                [&whole](std::string_view run) {
+                    split_characters(run, is_unspaced, is_mark, whole);
+                });
         } else {
             split_multilingual(text, as_qdrant_, [&](std::string& each, Piece piece) {
                 convert(each);

@@ -64,6 +64,10 @@ class Tokenizer {
     // As document() or phrase(), but each dropped word gives a token that equals no other word's.
     virtual void all_tokens(std::string_view text, bool is_document,
                             const std::function<void(std::string_view token)>& visit) const = 0;
+    // Visits the tokens of a document, each with the range of bytes of the whole word that it is
+    // from, or of its pair of characters. The ends of these ranges never decrease.
+    using VisitPlace = std::function<void(std::string_view token, size_t begin, size_t end)>;
+    virtual void locate(std::string_view text, const VisitPlace& visit) const = 0;
     size_t count_words(std::string_view text) const {
         size_t words = 0;
         all_tokens(text, false, [&words](std::string_view) { ++words; });

@@ -192,6 +192,18 @@ void append_folded(std::string& out, char32_t character) {
     }
 }
 
+CaseFolded::CaseFolded(char32_t character) {
+    if (character < 0x80 || character == 0x0130 || character == 0x0131) {
+        characters_[0] = character < 0x80 ? lower(character) : 'i';
+        return;
+    }
+    std::array<utf8proc_int32_t, 4> folded = {to_utf8proc(character)};
+    const auto size = utf8proc_decompose_char(to_utf8proc(character), folded.data(), folded.size(),
+                                              UTF8PROC_CASEFOLD, nullptr);
+    size_ = static_cast<size_t>(std::clamp<utf8proc_ssize_t>(size, 1, folded.size()));
+    for (size_t i = 0; i < size_; ++i) characters_[i] = static_cast<char32_t>(folded[i]);
+}
+
 size_t count_characters(std::string_view text) {
     size_t count = 0;
     for (const char c : text) count += (static_cast<unsigned char>(c) & 0xC0) != 0x80;

@@ -2,6 +2,7 @@
 // functions.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -24,6 +25,18 @@ bool is_unspaced(char32_t character);
 bool is_mark(char32_t character);
 
 char32_t lower(char32_t character);
+// The characters that all cases of a character have in common, such as ss for a sharp s. The four
+// Turkish forms of i are one letter.
+class CaseFolded {
+  public:
+    explicit CaseFolded(char32_t character);
+    const char32_t* begin() const { return characters_.data(); }
+    const char32_t* end() const { return characters_.data() + size_; }
+
+  private:
+    std::array<char32_t, 4> characters_ = {};
+    size_t size_ = 1;
+};
 // Appends the ASCII form of a character (e for an accented e, ss for a German sharp s), or the
 // character itself if it has none. Combining marks are dropped.
 void append_folded(std::string& out, char32_t character);

@@ -11,6 +11,7 @@ struct WordCounts {
     uint64_t documents = 0;
     uint64_t length = 0;  // of all documents in tokens; 0 for sparse vectors
     // The documents with each term: sorted tokens, or the indices of one example after the other.
+    // With typos, each token has three counts: of the tokens with 0, 1 and 2 errors.
     std::vector<uint64_t> by_term = {};
 };
 

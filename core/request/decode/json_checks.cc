@@ -1,5 +1,6 @@
 #include "core/request/decode/json_checks.h"
 
+#include "core/index/text/patterns.h"
 #include "core/request/decode/text_values.h"
 
 namespace grape::request::decode {
@@ -56,7 +57,8 @@ Result<std::vector<MatchScalar>> read_scalars(const JsonValue& value, const Fiel
     return out;
 }
 
-Result<Check> read_text_match(std::string_view name, const JsonValue& value, const FieldPath& at) {
+Result<Check> read_text_match(std::string_view name, const JsonValue& value, const FieldPath& at,
+                              bool typos) {
     using Kind = query::MatchText::Kind;
     query::MatchText out;
     out.kind = name == "text"       ? Kind::text
@@ -65,37 +67,84 @@ Result<Check> read_text_match(std::string_view name, const JsonValue& value, con
                : name == "prefix"   ? Kind::prefix
                                     : Kind::substring;
     GRAPE_ASSIGN(out.text, read_string(value, at));
+    out.typos = typos;
+    if (typos) GRAPE_TRY(check_text_with_typos(out.text, at.text()));
     return Check(std::move(out));
 }
 
-Result<Check> read_match(const JsonValue& value, const FieldPath& at, FilterBudget& budget) {
-    GRAPE_TRY(check_members(
-        value, at,
-        {"value", "any", "except", "text", "text_any", "phrase", "prefix", "substring"}));
+Result<Check> read_pattern(std::string_view name, const JsonValue& value, const FieldPath& at,
+                           bool ignores_case, FilterBudget& budget) {
+    using Kind = query::MatchPattern::Kind;
+    query::MatchPattern out{name == "wildcard"    ? Kind::wildcard
+                            : name == "prefix"    ? Kind::prefix
+                            : name == "substring" ? Kind::substring
+                                                  : Kind::any,
+                            {},
+                            ignores_case};
+    if (name != "any") {
+        GRAPE_ASSIGN(out.texts.emplace_back(), read_string(value, at));
+    } else {
+        GRAPE_TRY(expect_kind(value, JsonKind::array, at));
+        GRAPE_TRY(take_values(budget, value.items().size(), at.text()));
+        for (size_t i = 0; i < value.items().size(); ++i) {
+            GRAPE_ASSIGN(out.texts.emplace_back(), read_string(value.items()[i], FieldPath(at, i)));
+        }
+    }
+    if (out.kind != Kind::wildcard) return Check(std::move(out));
+    const auto pattern = index::text::Wildcard::make(out.texts[0], ignores_case);
+    if (!pattern.ok()) return pattern.status().within(at.text());
+    return Check(std::move(out));
+}
+
+// Returns the only member of a `match` that is neither null nor an option.
+Result<const JsonValue::Member*> kind_of_match(const JsonValue& value, const FieldPath& at) {
     const JsonValue::Member* only = nullptr;
     for (const JsonValue::Member& member : value.members()) {
-        if (member.second.is(JsonKind::null)) continue;
+        if (member.second.is(JsonKind::null) || member.first == "ignore_case" ||
+            member.first == "typos")
+            continue;
         if (only != nullptr) {
             return Status::make_invalid(
                 at.say(only->first, " and ", member.first, ": give only one of them"));
         }
         only = &member;
     }
-    if (only == nullptr) {
-        return Status::make_invalid(at.say(
-            "one of value, any, except, text, text_any, phrase, prefix, substring is required"));
+    if (only != nullptr) return only;
+    return Status::make_invalid(
+        at.say("one of value, any, except, text, text_any, phrase, prefix, substring, wildcard is "
+               "required"));
+}
+
+Result<Check> read_match(const JsonValue& value, const FieldPath& at, FilterBudget& budget) {
+    GRAPE_TRY(check_members(value, at,
+                            {"value", "any", "except", "text", "text_any", "phrase", "prefix",
+                             "substring", "wildcard", "ignore_case", "typos"}));
+    GRAPE_ASSIGN(const JsonValue::Member* only, kind_of_match(value, at));
+    const std::string& kind = only->first;
+    std::optional<bool> ignores_case, typos;
+    GRAPE_TRY(read_optional(value, "ignore_case", at, ignores_case, read_bool));
+    GRAPE_TRY(read_optional(value, "typos", at, typos, read_bool));
+    const bool has_words = kind == "text" || kind == "text_any";
+    if (typos == true && !has_words)
+        return Status::make_invalid(at.say("typos is allowed only with text and text_any"));
+    if (ignores_case == true && (has_words || kind == "phrase" || kind == "except")) {
+        return Status::make_invalid(
+            at.say("ignore_case is not allowed with ", kind, "; use ",
+                   kind == "except" ? "any in must_not" : "substring, or a text index"));
     }
-    const FieldPath here(at, only->first);
-    if (only->first == "value") {
+    const FieldPath here(at, kind);
+    if (ignores_case == true || kind == "wildcard")
+        return read_pattern(kind, only->second, here, ignores_case == true, budget);
+    if (kind == "value") {
         GRAPE_ASSIGN(MatchScalar scalar, read_scalar(only->second, here));
         return Check(query::MatchValue{std::move(scalar)});
     }
-    if (only->first == "any" || only->first == "except") {
+    if (kind == "any" || kind == "except") {
         GRAPE_ASSIGN(auto scalars, read_scalars(only->second, here, budget));
-        if (only->first == "any") return Check(query::MatchAny{std::move(scalars)});
+        if (kind == "any") return Check(query::MatchAny{std::move(scalars)});
         return Check(query::MatchExcept{std::move(scalars)});
     }
-    return read_text_match(only->first, only->second, here);
+    return read_text_match(kind, only->second, here, typos == true);
 }
 
 // Reads the bounds that are set, each with `read`.

@@ -4,6 +4,7 @@
 #include "core/request/decode/json_message.h"
 #include "core/request/decode/json_values.h"
 #include "core/request/decode/json_vector.h"
+#include "core/request/filter_rules.h"
 #include "core/request/validate.h"
 
 namespace grape::request::decode {
@@ -179,13 +180,22 @@ Status read_kind(const Json& value, const Place& place, RandomSample&) {
     return read_word(value, place.at, {"random"}).status();
 }
 
+Result<bool> read_typos(const Json& value, std::string_view text, const FieldPath& at) {
+    const Json* given = find_member(value, "typos");
+    if (given == nullptr) return false;
+    GRAPE_ASSIGN(const bool typos, read_bool(*given, FieldPath(at, "typos")));
+    if (typos) GRAPE_TRY(check_text_with_typos(text, at.text()));
+    return typos;
+}
+
 Status read_kind(const Json& value, const Place& place, TextRanking& out) {
     if (value.is(JsonKind::string)) {
         out.text = value.as_string();
         return {};
     }
-    GRAPE_TRY(check_members(value, place.at, {"query", "scoring"}));
+    GRAPE_TRY(check_members(value, place.at, {"query", "scoring", "typos"}));
     GRAPE_ASSIGN(out.text, read_required(value, "query", place.at, read_string));
+    GRAPE_ASSIGN(out.typos, read_typos(value, out.text, place.at));
     const Json* scoring = find_member(value, "scoring");
     if (scoring == nullptr) return {};
     const FieldPath scoring_at(place.at, "scoring");
@@ -199,9 +209,10 @@ Status read_kind(const Json& value, const Place& place, TextRanking& out) {
 }
 
 Status read_kind(const Json& value, const Place& place, Question& out) {
-    GRAPE_TRY(
-        check_members(value, place.at, {"text", "model", "options", "vector", "field", "weight"}));
+    GRAPE_TRY(check_members(value, place.at,
+                            {"text", "model", "options", "vector", "field", "weight", "typos"}));
     GRAPE_ASSIGN(out.text, read_required(value, "text", place.at, read_string));
+    GRAPE_ASSIGN(out.typos, read_typos(value, out.text, place.at));
     if (const Json* field = find_member(value, "field")) {
         GRAPE_ASSIGN(out.field, read_string(*field, FieldPath(place.at, "field")));
     }

@@ -72,6 +72,7 @@ constexpr Field kQueryPoints[] = {
     field<&QueryPoints::with_vectors>("with_vector", 10, {.alias = "with_vectors"}),
     field<&QueryPoints::prefetch>("prefetch", 11),
     field<&QueryPoints::lookup_from>("lookup_from", 12),
+    field<&QueryPoints::matches_key, as::TextTag>("matches_key", 13),
 };
 constexpr Field kQueryBatch[] = {
     field<&QueryBatch::collection, as::CollectionName>("collection_name", 0),

@@ -43,6 +43,7 @@ Result<Groups> group_over_shards(const Sharded& shards, const request::QueryGrou
     const auto run = [&](request::QueryPoints round) -> Result<engine::read::Round> {
         round.with_payload = {request::WithPayload::Kind::include, {field}};
         round.with_vectors = {};
+        round.matches_key.clear();
         GRAPE_ASSIGN(latest, search_once(shards, std::move(round)));
         return latest.as_round();
     };
@@ -54,7 +55,10 @@ Result<Groups> group_over_shards(const Sharded& shards, const request::QueryGrou
         return Status();
     };
     GRAPE_ASSIGN(const auto found, engine::read::find_groups(request, run, groups_of));
-    return fill_groups(shards, request.search, found);
+    GRAPE_ASSIGN(Groups groups, fill_groups(shards, request.search, found));
+    if (request.search.matches_key.empty()) return groups;
+    GRAPE_TRY(add_matches(shards, request.search, engine::lists_of(groups)));
+    return groups;
 }
 
 Status look_up_groups(const Context& context, const request::WithLookup& with, Groups& groups) {

@@ -210,7 +210,9 @@ Result<Inputs> run_prefetches(const Sharded& shards, const QueryPoints& request)
                                                          both(request.filter, each.filter),
                                                          {},
                                                          {},
-                                                         each.prefetch}));
+                                                         each.prefetch,
+                                                         {},
+                                                         {}}));
         for (const ScoredPoint& hit : all.back().points) out.ids.push_back(hit.point.id);
     }
     std::ranges::sort(out.ids);
@@ -359,7 +361,27 @@ engine::read::Round Found::as_round() const {
     return out;
 }
 
+Status add_matches(const Sharded& shards, const QueryPoints& request,
+                   const engine::HitLists& lists) {
+    GRAPE_ASSIGN(Sharded::Replies infos,
+                 shards.read<reply::CollectionInfo>({{0, request::GetCollection{shards.name()}}}));
+    GRAPE_ASSIGN(const engine::read::TextIndexes indexes,
+                 engine::read::text_indexes_of(body_of<reply::CollectionInfo>(infos[0])));
+    const Context& context = shards.context();
+    index::StopSource stop({.cancelled = context.consistency.client.cancelled,
+                            .timeout_s = context.request.server_timeout_s},
+                           base::Clock::system());
+    return engine::WordMatches(index::StopToken(stop)).add(request, indexes, lists);
+}
+
 Result<Found> search(const Sharded& shards, QueryPoints request) {
+    if (!request.matches_key.empty()) {
+        QueryPoints plain = request;
+        plain.matches_key.clear();
+        GRAPE_ASSIGN(Found found, search(shards, std::move(plain)));
+        GRAPE_TRY(add_matches(shards, request, {found.points}));
+        return found;
+    }
     if (engine::read::needs_rounds(request)) return search_in_rounds(shards, request);
     return search_once(shards, std::move(request));
 }

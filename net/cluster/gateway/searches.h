@@ -4,6 +4,7 @@
 #pragma once
 
 #include "core/engine/read/rounds.h"
+#include "core/engine/word_matches.h"
 #include "net/cluster/gateway/sharded.h"
 
 namespace grape::net::cluster::gateway {
@@ -17,6 +18,9 @@ struct Found {
     engine::read::Round as_round() const;
 };
 
+// Adds the `matches_key` of a search to its results.
+base::Status add_matches(const Sharded& shards, const request::QueryPoints& request,
+                         const engine::HitLists& lists);
 // The examples must be resolved (examples.h).
 base::Result<Found> search(const Sharded& shards, request::QueryPoints request);
 // Runs one round, with the limits that the request has.

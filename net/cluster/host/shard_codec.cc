@@ -14,6 +14,7 @@
 
 GRAPE_ENUM_FORM(index::field::FieldKind, keyword, text);
 GRAPE_ENUM_FORM(index::text::TextOptions::Kind, prefix, code);
+GRAPE_ENUM_FORM(query::MatchPattern::Kind, any, wildcard);
 GRAPE_ENUM_FORM(query::MatchText::Kind, text, substring);
 GRAPE_ENUM_FORM(query::formula::Function, sum, gauss_decay);
 GRAPE_ENUM_FORM(query::formula::PayloadNumber::Kind, number, geo_distance);
@@ -60,6 +61,18 @@ inline constexpr size_t grape::net::cluster::kSizeInFormat4<grape::request::Spar
 template <>
 inline constexpr size_t
     grape::net::cluster::kSizeInFormat4<grape::reply::CollectionInfo::GraphInfo> = 7;
+
+#define GRAPE_READABLE_IN_FORMAT_4(Type, size) \
+    template <>                                \
+    inline constexpr size_t grape::net::cluster::kReadableInFormat4<grape::Type> = size
+
+GRAPE_READABLE_IN_FORMAT_4(query::MatchPattern, 0);
+GRAPE_READABLE_IN_FORMAT_4(query::MatchText, 2);
+GRAPE_READABLE_IN_FORMAT_4(request::QueryPoints, 12);
+GRAPE_READABLE_IN_FORMAT_4(request::Question, 0);
+GRAPE_READABLE_IN_FORMAT_4(request::TextRanking, 3);
+
+#undef GRAPE_READABLE_IN_FORMAT_4
 
 template <>
 struct grape::net::cluster::Form<grape::vector::Datatype> {
@@ -188,25 +201,6 @@ template <>
 struct grape::net::cluster::Form<grape::reply::ReplyMemory> {
     static void write(Writer&, const reply::ReplyMemory&) {}
     static void read(Reader&, reply::ReplyMemory&) {}
-};
-
-// These are the bytes of a plain struct.
-template <>
-struct grape::net::cluster::Form<grape::request::Question> {
-    static constexpr uint64_t kMembers = 4;
-
-    static void write(Writer& out, const request::Question& question) {
-        out.is_unreadable |= out.format < 5;
-        const auto& [example, text, field, weight] = question;
-        out.put_all(kMembers, example, text, field, weight);
-    }
-    static void read(Reader& in, request::Question& question) {
-        if (in.take<uint64_t>() != kMembers) return in.bytes.fail();
-        in.get(question.example);
-        in.get(question.text);
-        in.get(question.field);
-        in.get(question.weight);
-    }
 };
 
 namespace grape::net::cluster::host {

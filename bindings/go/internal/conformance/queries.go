@@ -59,7 +59,9 @@ func makeQuery(value any) grape.Query {
 				return grape.Words{Text: words}
 			}
 			members := part.(object)
-			return grape.Words{Text: members["query"].(string), Scoring: members["scoring"]}
+			return grape.Words{Text: members["query"].(string), Scoring: members["scoring"], Typos: members["typos"] == true}
+		case "ask":
+			return convert(part, reflect.TypeFor[grape.Ask]()).Interface().(grape.Ask)
 		}
 	}
 	panic(inexpressible{"unknown kind of query"})
@@ -240,7 +242,7 @@ func makeMatch(field grape.Field, value any) grape.Filter {
 		return nil
 	}
 	texts := map[string]func(string) grape.Filter{"text": field.Text, "text_any": field.TextAny,
-		"phrase": field.Phrase, "prefix": field.Prefix, "substring": field.Substring}
+		"phrase": field.Phrase, "prefix": field.Prefix, "substring": field.Substring, "wildcard": field.Wildcard}
 	for name, part := range match {
 		text, isText := part.(string)
 		values, isList := part.([]any)

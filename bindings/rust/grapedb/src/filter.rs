@@ -256,6 +256,12 @@ impl Field {
         self.matches("substring", text)
     }
 
+    /// Matches whole strings. `*` stands for any characters and `?` for one; a backslash escapes
+    /// them.
+    pub fn wildcard(&self, pattern: &str) -> Filter {
+        self.matches("wildcard", pattern)
+    }
+
     /// Matches geographic points less than `radius` metres from `center`.
     pub fn geo_radius(&self, center: GeoPoint, radius: f64) -> Filter {
         self.check("geo_radius", json!({"center": Value::from(center), "radius": radius}))

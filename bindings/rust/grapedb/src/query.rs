@@ -142,6 +142,15 @@ impl<'a> Query<'a> {
         object([("text", Self::json(words.into()))])
     }
 
+    /// Ranks points by the meaning of a question, with a bonus for names and other rare words.
+    /// `meaning` is the vector of the question, or its text with a model.
+    pub fn ask(question: impl Into<String>, meaning: impl Into<Query<'a>>) -> Self {
+        object([(
+            "ask",
+            object([("text", Self::json(question.into())), ("vector", meaning.into())]),
+        )])
+    }
+
     /// Sorts points by a payload field, which needs an index.
     pub fn order_by(order: impl Into<OrderBy>) -> Self {
         let order = order.into();

@@ -1404,6 +1404,7 @@ pub struct QueryPoints<'a> {
     pub(crate) with_vector: Option<Parts>,
     pub(crate) prefetch: Option<Vec<Prefetch<'a>>>,
     pub(crate) lookup_from: Option<LookupFrom>,
+    pub(crate) matches_key: Option<String>,
 }
 
 impl Members for QueryPoints<'_> {
@@ -1419,6 +1420,7 @@ impl Members for QueryPoints<'_> {
         out.member("with_vector", &self.with_vector);
         out.member("prefetch", &self.prefetch);
         out.member("lookup_from", &self.lookup_from);
+        out.member("matches_key", &self.matches_key);
     }
 }
 
@@ -1434,6 +1436,7 @@ detach!(QueryPoints, |value| QueryPoints {
     with_vector: value.with_vector,
     prefetch: value.prefetch.detach(),
     lookup_from: value.lookup_from,
+    matches_key: value.matches_key,
 });
 
 impl<'a, T> Call<'_, QueryPoints<'a>, T> {
@@ -1502,6 +1505,12 @@ impl<'a, T> Call<'_, QueryPoints<'a>, T> {
         self.request.lookup_from = Some(value.into());
         self
     }
+
+    /// A key that is added to the returned payloads, with the positions of the words found.
+    pub fn matches_key(mut self, value: impl Into<String>) -> Self {
+        self.request.matches_key = Some(value.into());
+        self
+    }
 }
 
 impl<'a, T> Call<'_, SearchMany<'a>, T> {
@@ -1562,6 +1571,12 @@ impl<'a, T> Call<'_, SearchMany<'a>, T> {
     /// Where the points are whose ids are in `query`. Default: in this collection.
     pub fn lookup_from(mut self, value: impl Into<LookupFrom>) -> Self {
         self.request.search.lookup_from = Some(value.into());
+        self
+    }
+
+    /// A key that is added to the returned payloads, with the positions of the words found.
+    pub fn matches_key(mut self, value: impl Into<String>) -> Self {
+        self.request.search.matches_key = Some(value.into());
         self
     }
 }
@@ -1896,6 +1911,7 @@ pub struct QueryGroups<'a> {
     pub(crate) with_vector: Option<Parts>,
     pub(crate) prefetch: Option<Vec<Prefetch<'a>>>,
     pub(crate) lookup_from: Option<LookupFrom>,
+    pub(crate) matches_key: Option<String>,
     pub(crate) group_by: String,
     pub(crate) group_size: Option<u64>,
     pub(crate) with_lookup: Option<WithLookup>,
@@ -1914,6 +1930,7 @@ impl Members for QueryGroups<'_> {
         out.member("with_vector", &self.with_vector);
         out.member("prefetch", &self.prefetch);
         out.member("lookup_from", &self.lookup_from);
+        out.member("matches_key", &self.matches_key);
         out.member("group_by", &self.group_by);
         out.member("group_size", &self.group_size);
         out.member("with_lookup", &self.with_lookup);
@@ -1932,6 +1949,7 @@ detach!(QueryGroups, |value| QueryGroups {
     with_vector: value.with_vector,
     prefetch: value.prefetch.detach(),
     lookup_from: value.lookup_from,
+    matches_key: value.matches_key,
     group_by: value.group_by,
     group_size: value.group_size,
     with_lookup: value.with_lookup,
@@ -1951,6 +1969,7 @@ impl<'a> QueryGroups<'a> {
             with_vector: None,
             prefetch: None,
             lookup_from: None,
+            matches_key: None,
             group_by: group_by.into(),
             group_size: None,
             with_lookup: None,
@@ -2022,6 +2041,12 @@ impl<'a, T> Call<'_, QueryGroups<'a>, T> {
     /// Where the points are whose ids are in `query`. Default: in this collection.
     pub fn lookup_from(mut self, value: impl Into<LookupFrom>) -> Self {
         self.request.lookup_from = Some(value.into());
+        self
+    }
+
+    /// A key that is added to the returned payloads, with the positions of the words found.
+    pub fn matches_key(mut self, value: impl Into<String>) -> Self {
+        self.request.matches_key = Some(value.into());
         self
     }
 

@@ -91,6 +91,7 @@ fn check_field(field: &Field, check: &str, value: &Value) -> Converted<Option<Fi
             "phrase" => call!(Field::phrase(field, &text(value)?)),
             "prefix" => call!(Field::prefix(field, &text(value)?)),
             "substring" => call!(Field::substring(field, &text(value)?)),
+            "wildcard" => call!(Field::wildcard(field, &text(value)?)),
             _ => return Ok(None),
         },
         ("range", Some((kind, value))) => match kind.as_str() {

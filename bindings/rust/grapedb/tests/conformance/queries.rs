@@ -49,6 +49,9 @@ pub fn query(json: &Value) -> Converted<Query<'static>> {
         "formula" => Query::formula(value),
         "sample" => Query::sample(),
         "text" if value.is_string() => Query::text(text(value)?),
+        "ask" if value.as_object().is_some_and(|members| members.len() == 2) => {
+            Query::ask(text(&value["text"])?, query(&value["vector"])?)
+        }
         _ => Query::json(json),
     })
 }

@@ -101,6 +101,12 @@ public final class Field {
         return check("match", Map.of("substring", text));
     }
 
+    /** Matches whole strings. {@code *} stands for any characters and {@code ?} for one; a backslash
+     *  escapes them. */
+    public Filter wildcard(String pattern) {
+        return check("match", Map.of("wildcard", pattern));
+    }
+
     /** Matches geographic points less than {@code radius} metres from {@code center}. */
     public Filter geoRadius(GeoPoint center, double radius) {
         return check("geo_radius", Map.of("center", center.json(), "radius", radius));

@@ -1495,6 +1495,13 @@ public final class Options {
             set("lookup_from", new LookupFrom(), options);
             return this;
         }
+
+        /** A key that is added to the returned payloads, with the positions of the words found.
+         *  Default: none. */
+        public QueryPoints matchesKey(String value) {
+            set("matches_key", value);
+            return this;
+        }
     }
 
     /** Runs several searches. */
@@ -1991,6 +1998,13 @@ public final class Options {
         /** Where the points are whose ids are in {@code query}. Default: in this collection. */
         public QueryGroups lookupFrom(Consumer<LookupFrom> options) {
             set("lookup_from", new LookupFrom(), options);
+            return this;
+        }
+
+        /** A key that is added to the returned payloads, with the positions of the words found.
+         *  Default: none. */
+        public QueryGroups matchesKey(String value) {
+            set("matches_key", value);
             return this;
         }
 

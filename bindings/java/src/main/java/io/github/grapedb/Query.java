@@ -28,6 +28,12 @@ public class Query {
         return of(Map.of("text", words));
     }
 
+    /** Ranks points by the meaning of a question, with a bonus for names and other rare words.
+     *  {@code meaning} is the vector of the question, or its text with a model. */
+    public static Query ask(String question, Vector meaning) {
+        return of(Map.of("ask", Map.of("text", question, "vector", meaning)));
+    }
+
     /** Points that are similar to the positive examples, and not to the negative ones. Examples are
      *  vectors and points. */
     public static Query recommend(List<? extends Query> positive, List<? extends Query> negative) {

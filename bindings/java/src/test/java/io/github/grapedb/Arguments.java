@@ -181,6 +181,9 @@ final class Arguments {
         if (kind.equals("recommend") && members.keySet().equals(java.util.Set.of("positive", "negative"))) {
             return call(Query.class, "recommend", examples(members, "positive"), examples(members, "negative"));
         }
+        if (kind.equals("ask") && members.keySet().equals(java.util.Set.of("text", "vector"))) {
+            return call(Query.class, "ask", members.get("text"), vector(members.get("vector")));
+        }
         if (kind.equals("formula")) {
             return call(Query.class, "formula", inner);
         }

@@ -10,7 +10,7 @@ import java.util.Set;
 /** Builds filters with the classes Field and Filter from their JSON form. */
 final class Filters {
     private static final Map<String, String> MATCHES = Map.of("value", "eq", "text", "text", "text_any", "textAny",
-            "phrase", "phrase", "prefix", "prefix", "substring", "substring");
+            "phrase", "phrase", "prefix", "prefix", "substring", "substring", "wildcard", "wildcard");
 
     private Filters() {}
 
