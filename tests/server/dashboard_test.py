@@ -9,7 +9,7 @@ import sys
 
 import pytest
 from dashboard_support import open_page, wait_for
-from server_support import ROOT, Server, program
+from server_support import ROOT, Server, program, wait_until
 
 sys.path.append(os.path.join(ROOT, "tests", "cluster"))
 from cluster_support import Cluster
@@ -138,6 +138,9 @@ def words_are_ranked_by_any_text_index_and_filtered(folder):
             assert page.ids() == texts(*ranked) and sorted(ranked) == [0, 2, 3]
             page.search("Words", "ships of wood", "name != oak")
             assert page.ids() == texts(*(each for each in ranked if each != 0))
+            for wrong in ("name = 'a = b' and nmae not in (oak)", '{"must": [{"is_null": {"key": "nmae.a"}}]}'):
+                page.search("Words", "ships", wrong)
+                wait_until(lambda: page.texts("#hint") == ['The first points have no field "nmae", only: n, name, use'])
             page.search("Words", "", "name in (oak, yew)")
             assert page.ids() == texts(0, 1) and "2 points" in page.text("#caption")
             page.search("Vector", "1 0", json.dumps({"must": {"key": "n", "match": {"value": LARGEST - 2}}}))

@@ -6,7 +6,7 @@ import { byId, link, reporting, showOptions } from "./dom.js";
 import { idText, pointsText } from "./format.js";
 import { highlight, showMap } from "./map.js";
 import { showPoint } from "./point.js";
-import { runSearch } from "./search.js";
+import { hintAtFields, runSearch } from "./search.js";
 
 const HINTS = { words: "words in the payload", vector: "0.1, 0.2, 0.3", example: "the id of a point",
   id: "the id of a point", question: "When does the ship sail?" };
@@ -73,6 +73,12 @@ async function showCount(collection, { caption, body, points }, signal) {
   if (!signal.aborted) byId("caption").textContent = `${caption} (${total})`;
 }
 
+async function showUnknownField(collection, search, { points, scanned }, signal) {
+  if (points.length || scanned || search.offset) return;
+  const hint = await hintAtFields(collection, search, signal).catch(() => "");
+  if (!signal.aborted) Object.assign(byId("hint"), { textContent: hint, hidden: !hint });
+}
+
 export function clearPoints() {
   byId("found").hidden = byId("figure").hidden = true;
 }
@@ -95,5 +101,5 @@ export async function showPoints({ collection, parameters, signal }) {
   showResults(collection, search, results, { open, similar, hover: highlight });
   const marked = query || filter ? results.points.map((point) => point.id) : [];
   const map = showMap({ collection, using: search.using, marked, similar, signal });
-  await Promise.all([showCount(collection, results, signal), map]);
+  await Promise.all([showCount(collection, results, signal), showUnknownField(collection, search, results, signal), map]);
 }

@@ -38,7 +38,7 @@ async function rank(collection, caption, members, search, signal) {
     next: points.length < PAGE_POINTS ? null : String(skipped + PAGE_POINTS) };
 }
 
-// Without a text index, the server compares bytes. So this asks for the usual spellings, in the text fields of the
+// Without a text index, the server compares bytes. So this looks for the text in any case, in the text fields of the
 // first points. The result lists these fields in `scanned`, the longest first.
 async function scanForWords(collection, filter, search, signal) {
   const first = await scroll(collection, "", filter, {}, signal);
@@ -48,11 +48,33 @@ async function scanForWords(collection, filter, search, signal) {
   const scanned = [...lengths.keys()].filter((path) => lengths.get(path))
     .sort((a, b) => lengths.get(b) - lengths.get(a));
   if (!scanned.length) return { ...first, points: [], next: null, scanned };
-  const lower = search.query.toLowerCase(), capitalised = lower.replace(/^./u, (each) => each.toUpperCase());
-  const spellings = new Set([search.query, lower, capitalised, lower.toUpperCase()]);
-  const should = scanned.flatMap((key) => [...spellings].map((text) => ({ key, match: { text } })));
+  const should = scanned.map((key) => ({ key, match: { substring: search.query, ignore_case: true } }));
   const results = await scroll(collection, "Points that contain the text", both(filter, { should }), search, signal);
   return { ...results, scanned };
+}
+
+// Returns the first keys of the fields that a filter names. In the text form, an operator follows each field.
+function keysIn(filter) {
+  if (typeof filter === "string") {
+    const field = /(?:^|[\s(])([\p{L}_][\p{L}\d_-]*)[^\s=<>!()]*\s*(?:[=<>!]|\s(?:not\s+)?(?:in|is|contains|matches|starts)\b)/giu;
+    return [...filter.replace(/'[^']*'|"[^"]*"/g, "''").matchAll(field)].map((each) => each[1]);
+  }
+  if (filter === null || typeof filter !== "object") return [];
+  if (typeof filter.key === "string") return filter.key.match(/^[^".[]+/) ?? [];
+  const parts = Array.isArray(filter) ? filter : ["must", "should", "must_not", "min_should", "conditions", "nested",
+    "is_empty", "is_null"].map((name) => filter[name]);
+  return parts.flatMap(keysIn);
+}
+
+// Returns a hint if the filter names a field that the first points lack, and otherwise "".
+export async function hintAtFields(collection, search, signal) {
+  const keys = keysIn(filterOf(search.filter)).filter((key) => !/^(and|or|not)$/i.test(key));
+  if (!keys.length) return "";
+  const { points } = await scroll(collection, "", undefined, {}, signal);
+  const known = [...new Set(points.flatMap((point) => Object.keys(point.payload ?? {})))].sort();
+  const unknown = keys.find((key) => !known.includes(key));
+  if (!unknown || !known.length) return "";
+  return `The first points have no field "${shorten(unknown, 40)}", only: ${shorten(known.join(", "), 200)}`;
 }
 
 function questionOf(collection, { query: text, field, using = "" }) {
