@@ -20,6 +20,7 @@ const Option kRow = number_option("row", "row of the file, from 0 (the default)"
 const Option kText = text_option("text", "WORDS", "search for these words in a payload field");
 const Option kField = text_option(
     "field", "FIELD", "the payload field for --text; the default is the one that has a text index");
+const Option kTypos = {.name = "typos", .help = "also find the words of --text with typing errors"};
 const Option kEmbedder =
     text_option("embedder", "COMMAND",
                 "also search by meaning, with the vector that this command computes for --text");
@@ -52,6 +53,7 @@ const Command kSearch = {
     .arguments = {kDatabase, kCollection},
     .options = {kText,
                 kField,
+                kTypos,
                 kEmbedder,
                 {.name = "weight",
                  .help = "how much the words of a question count; the default is 1",
@@ -156,8 +158,8 @@ const Command kExplain = {
          "of points that it chose from, the number that it found, and its time. The stages "
          "below a stage, which are indented, found its candidates."},
     .arguments = {kDatabase, kCollection},
-    .options = {kWhere, kFilter, kText, kField, kEmbedder, kVector, kId, kFile, kRow, kUsing,
-                kExact, kEf, kWantedRecall,
+    .options = {kWhere, kFilter, kText, kField, kTypos, kEmbedder, kVector, kId, kFile, kRow,
+                kUsing, kExact, kEf, kWantedRecall,
                 number_option("limit", "maximum number of results of the search; the default is 10",
                               'k'),
                 kReadOnly},

@@ -330,6 +330,20 @@ def search_shows_whole_passages_with_their_places(folder):
     assert on_terminal(folder, *search, "--payload", "file")[0].split() == ["score", "id", "file"]
 
 
+def search_marks_the_words_of_passages(folder, monkeypatch):
+    make(folder)
+    payload = {"file": "a.md", "hash": "1", "folder": "a", "text": "\U0001F600\x1b\r\n\tA fe\u0301rry and the Ferry!"}
+    grape(folder, "import", "db", "c", write_lines(folder, [{"id": 1, "vector": [1, 0, 0], "payload": payload}]))
+    grape(folder, "create-index", "db", "c", "text", "--type", "text")
+    search = ["search", "db", "c", "--text", "ferry", "--typos"]
+    monkeypatch.setenv("TERM", "xterm")
+    monkeypatch.setenv("NO_COLOR", "")
+    assert on_terminal(folder, *search)[-1] == "     A \x1b[1mfe\u0301rry\x1b[0m and the \x1b[1mFerry\x1b[0m!"
+    assert grape(folder, *search).points()[0]["payload"] == payload
+    monkeypatch.setenv("NO_COLOR", "1")
+    assert "\x1b" not in "".join(on_terminal(folder, *search))
+
+
 def explain_shows_the_stages_of_a_search(folder):
     fill(folder)
     grape(folder, "create-index", "db", "c", "word", "--type", "text")

@@ -58,7 +58,7 @@ std::vector<Field> fields_of(const syntax::Arguments& arguments, const std::vect
     if (!fields.empty()) return fields;
     for (const Json& point : points) {
         for (const auto& [name, value] : point["payload"].members()) {
-            if (!repeats_id(point, name, value)) add(name, {name});
+            if (!repeats_id(point, name, value) && name != kMatchesKey) add(name, {name});
         }
     }
     return fields;
@@ -127,6 +127,25 @@ bool are_passages(const std::vector<Json>& points) {
     });
 }
 
+// Returns printable lines.
+std::vector<support::MarkedText> lines_of_passage(const Json& payload) {
+    const std::string text = payload["text"].text();
+    const std::vector<Json> matches = payload[kMatchesKey]["text"].elements();
+    auto match = matches.begin();
+    std::vector<support::MarkedText> lines(1);
+    for (size_t at = 0, end = 0, position = 0; at < text.size(); at = end, ++position) {
+        for (++end; end < text.size() && (text[end] & 0xC0) == 0x80;) ++end;
+        while (match != matches.end() && (*match)["end"].number() <= position) ++match;
+        const bool is_marked = match != matches.end() && (*match)["start"].number() <= position;
+        if (text[at] == '\n') lines.emplace_back();
+        if (text[at] == '\n' || text[at] == '\r') continue;
+        support::MarkedText& line = lines.back();
+        line.text += text[at] == '\t' ? " " : base::printable(text.substr(at, end - at));
+        line.marks.resize(line.text.size(), is_marked ? '^' : ' ');
+    }
+    return lines;
+}
+
 void print_passages(const std::vector<Json>& points, support::Output& out) {
     constexpr std::string_view kIndent = "    ";
     const size_t columns = std::clamp<size_t>(out.columns(), 20, 120) - kIndent.size();
@@ -134,14 +153,13 @@ void print_passages(const std::vector<Json>& points, support::Output& out) {
         if (&point != points.data()) out.line("");
         out.line(support::cat(place_of_passage(point["payload"]), "  (",
                               support::with_decimals(point["score"].real(), 2), ")"));
-        std::string text = point["payload"]["text"].text();
-        std::erase(text, '\r');
-        std::ranges::replace(text, '\t', ' ');
-        for (const std::string& line : support::split(text, '\n')) {
-            const std::string shown = base::printable(line);
-            if (shown.empty()) out.line("");
-            for (const std::string_view part : support::wrapped(shown, columns))
-                out.line(support::cat(kIndent, part));
+        for (const support::MarkedText& line : lines_of_passage(point["payload"])) {
+            if (line.text.empty()) out.line("");
+            for (const std::string_view part : support::wrapped(line.text, columns)) {
+                const auto begin = static_cast<size_t>(part.data() - line.text.data());
+                out.marked_line({support::cat(kIndent, part),
+                                 support::cat(kIndent, line.marks.substr(begin, part.size()))});
+            }
         }
     }
 }

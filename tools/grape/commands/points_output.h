@@ -10,6 +10,9 @@
 
 namespace grape::cli::commands {
 
+// The `matches_key` of a search whose words are to be marked.
+inline constexpr std::string_view kMatchesKey = "\nmatches";
+
 // Returns the request members that select payload and vectors, from --payload and --vectors.
 std::string wanted_parts(const syntax::Arguments& arguments);
 

@@ -1,6 +1,7 @@
 // The command `grape search`.
 #include <algorithm>
 #include <numeric>
+#include <span>
 
 #include "tools/grape/commands/points_output.h"
 #include "tools/grape/commands/run.h"
@@ -24,6 +25,25 @@ std::string options(const syntax::Arguments& arguments) {
     return json + "," + wanted_parts(arguments) + requests::filter_member(arguments);
 }
 
+// Asks for the positions of the words, if the results may be shown as passages.
+std::string matches_member(const syntax::Arguments& arguments, const support::Output& out,
+                           requests::Session& session) {
+    const bool may_mark = out.has_styles() && arguments.has("text") && !arguments.has("payload") &&
+                          !arguments.has("vectors") &&
+                          !requests::field_to_rank(arguments, true, session).empty();
+    return may_mark ? support::cat(",\"matches_key\":", support::quote(kMatchesKey)) : "";
+}
+
+// Returns the strings at a path such as a.b or a[].b, each on a line.
+std::string texts_at(const support::Json& value, std::span<const std::string> keys) {
+    if (value.is(base::JsonKind::array)) {
+        return support::join(value.elements(), "\n",
+                             [keys](const support::Json& each) { return texts_at(each, keys); });
+    }
+    if (!keys.empty()) return texts_at(value[requests::first_key(keys[0])], keys.subspan(1));
+    return value.is(base::JsonKind::null) ? "" : value.text();
+}
+
 // The results that --rerank sorts.
 uint64_t candidates_of(const syntax::Arguments& arguments) {
     constexpr uint64_t kCandidatesMin = 30;
@@ -41,16 +61,14 @@ std::string reranked(const syntax::Arguments& arguments, const std::vector<suppo
         field = known ? requests::path_of_key(known->text()) : "text";
     }
     std::vector<std::string> texts;
-    bool has_text = false;
-    for (const support::Json& point : points) {
-        support::Json value = point["payload"];
-        for (const std::string& key : support::split(field, '.', /*quotes=*/true))
-            value = value[requests::first_key(key)];
-        texts.push_back(value.is(base::JsonKind::null) ? "" : value.text());
-        has_text |= !value.is(base::JsonKind::null);
+    texts.reserve(points.size());
+    for (const support::Json& point : points)
+        texts.push_back(texts_at(point["payload"], support::split(field, '.', /*quotes=*/true)));
+    if (std::ranges::all_of(texts, &std::string::empty)) {
+        throw arguments.wrong(
+            support::cat("--rerank: the results lack the field '", field, "'",
+                         arguments.has("payload") ? "; add it to --payload" : ""));
     }
-    if (!has_text)
-        throw arguments.wrong(support::cat("--rerank: the results lack the field '", field, "'"));
     const std::vector<double> scores =
         support::rerank(arguments.text("rerank"), arguments.text("text"), texts);
     std::vector<size_t> order(points.size());
@@ -81,10 +99,9 @@ support::Exit run_search(const syntax::Arguments& arguments, support::Output& ou
         candidates = candidates_of(arguments);
     }
     requests::Session session(arguments, requests::Access::read);
-    const support::Json result = session.on_collection(
-        "query_points",
-        requests::query_members(arguments, query, session, candidates) + options(arguments),
-        query.blobs);
+    std::string members = requests::query_members(arguments, query, session, candidates);
+    members += options(arguments) + matches_member(arguments, out, session);
+    const support::Json result = session.on_collection("query_points", members, query.blobs);
     std::vector<support::Json> points = result["points"].elements();
     std::string page;
     if (candidates && !points.empty()) {

@@ -121,7 +121,7 @@ SearchQuery read_query(const syntax::Arguments& arguments) {
     if (arguments.has("row") && !arguments.has("file")) {
         throw arguments.wrong("--row: requires --file");
     }
-    for (const char* option : {"field", "embedder", "weight"}) {
+    for (const char* option : {"field", "embedder", "weight", "typos"}) {
         if (!arguments.has(option) || arguments.has("text")) continue;
         throw arguments.wrong(cat("--", option, ": requires --text"));
     }
@@ -160,15 +160,19 @@ std::string query_members(const syntax::Arguments& arguments, const SearchQuery&
     const std::string field = field_to_rank(arguments, is_question, session);
     if (arguments.has("weight") && (!is_question || field.empty()))
         throw arguments.wrong("--weight: requires a model and a text index");
+    if (arguments.has("typos") && field.empty())
+        throw arguments.wrong("--typos: requires a text index");
     if (field.empty()) return by_vector + limit_member;
+    const std::string words = cat(support::quote(arguments.text("text")),
+                                  arguments.has("typos") ? ",\"typos\":true" : "");
     if (is_question) {
-        return cat("\"query\":{\"ask\":{\"text\":", support::quote(arguments.text("text")),
-                   ",\"vector\":", vector, ",\"field\":", support::quote(field),
+        return cat("\"query\":{\"ask\":{\"text\":", words, ",\"vector\":", vector,
+                   ",\"field\":", support::quote(field),
                    ",\"weight\":", arguments.real("weight").value_or(1), "}}", settings,
                    limit_member);
     }
-    const std::string by_words = cat("\"query\":{\"text\":", support::quote(arguments.text("text")),
-                                     "},\"using\":", support::quote(field));
+    const std::string by_words =
+        cat("\"query\":{\"text\":{\"query\":", words, "}},\"using\":", support::quote(field));
     if (vector == "null") return by_words + limit_member;
     const uint64_t candidates = std::max(limit, kCandidates);
     const std::string each = cat(",\"limit\":", candidates, ",\"expand\":true}");

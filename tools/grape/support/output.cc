@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <numeric>
 
+#include "core/base/system/command/environment.h"
 #include "core/base/system/command/streams.h"
 #include "core/base/utf8.h"
 #include "tools/grape/support/failure.h"
@@ -64,6 +65,21 @@ void Output::line(std::string_view text) {
     waiting_ += base::printable(text);
     waiting_ += '\n';
     if (waiting_.size() > kWaitingBytesMax) finish();
+}
+
+bool Output::has_styles() const {
+    using base::system::command::variable;
+    return !json_lines() && variable("TERM") != "dumb" && variable("NO_COLOR").value_or("").empty();
+}
+
+void Output::marked_line(const MarkedText& line) {
+    for (size_t begin = 0, end = 0; begin < line.text.size(); begin = end) {
+        end = std::min(line.marks.find_first_not_of(line.marks[begin], begin), line.text.size());
+        const std::string part =
+            base::printable(std::string_view(line.text).substr(begin, end - begin));
+        waiting_ += line.marks[begin] == ' ' ? part : cat("\x1b[1m", part, "\x1b[0m");
+    }
+    this->line("");
 }
 
 void Output::page(std::string_view text) {

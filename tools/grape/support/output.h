@@ -11,6 +11,11 @@
 
 namespace grape::cli::support {
 
+struct MarkedText {
+    std::string text;
+    std::string marks;  // for each byte of the text, ^ or a space
+};
+
 class Output {
   public:
     explicit Output(bool json);
@@ -22,9 +27,13 @@ class Output {
     bool json_lines() const { return json_ || columns_ == 0; }
     // Number of columns of the terminal, 0 if stdout is not a terminal.
     size_t columns() const { return columns_; }
+    // Whether marked_line() shows its marks. TERM=dumb and NO_COLOR turn them off.
+    bool has_styles() const;
 
     // Writes one line of text or JSON. Escapes control characters.
     void line(std::string_view text);
+    // The same, with the marked parts in bold.
+    void marked_line(const MarkedText& line);
     // Writes text unchanged, without escaping control characters.
     void page(std::string_view text);
     // Writes a hint for the user to stderr, except with --json.
