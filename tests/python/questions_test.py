@@ -3,9 +3,12 @@
 import asyncio
 import os
 import sys
+import warnings
 
 import grapedb
 import pandas as pd
+import pyarrow as pa
+import pytest
 from collection_test import fails, ids
 from documentation_test import ROOT
 from embedders_test import count_letters, echo
@@ -81,3 +84,20 @@ def test_a_service_finds_the_text_that_is_refused():
     with echo("HTTP/1.0 200 OK\r\n\r\n{}") as server:
         fails(grapedb.IoError, lambda: embedders.Service(server.url, "m").embed(["a"]), "no vectors")
         assert len(server.requests) == 1
+
+
+def test_tables_with_texts_get_their_vectors():
+    with grapedb.open("db") as db:
+        db.register_embedder("letters", count_letters)
+        notes = db.create_collection("notes", model="letters", text_field="text")
+        frame = pd.DataFrame({"id": [1, 2, 3, 4], "text": TEXTS, "n": [1, 2, 3, 4]})
+        for table in (frame, pa.Table.from_pandas(frame)):
+            notes.delete({})
+            assert notes.upsert(table).points == 4
+            assert ids(notes.ask("beech", 1)) == [2] and notes.get(4).payload == {"text": None, "n": 4}
+        assert notes.ask("bananna", 1, typos=True, matches_key="at")[0].payload["at"]["text"][0]["end"] == 8
+        with warnings.catch_warnings(action="error"):
+            notes.set_payloads(frame, ["n"])
+        with pytest.warns(UserWarning, match="keeps the vector") as warned:
+            notes.set_payloads(frame.head(1))
+        assert warned[0].filename == __file__

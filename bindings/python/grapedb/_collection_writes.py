@@ -55,7 +55,8 @@ class _CollectionWrites:
         The arguments can be columns and tables of pandas, polars, Arrow or Hugging Face, whose missing values
         become None. Or `ids` is a whole table, also of DuckDB, or a ParquetFile: `upsert(table)`. Then `vectors`
         and `payloads` name its columns, if they are not obvious. A whole table may be larger than the memory,
-        because it is written in parts; after an error, the earlier parts remain.
+        because it is written in parts; after an error, the earlier parts remain. If it has the collection's
+        `text_field` but no vectors, these are computed as by `upsert_texts()`.
 
         Args:
             id_column: The column of a whole table that has the ids.
@@ -76,7 +77,7 @@ class _CollectionWrites:
                 raise InvalidError("if_versions, idempotency_key: not allowed with a table, which takes several writes")
             options = {"collection_name": self.name, "id": id_column, "update_mode": mode,
                        "transaction": self._transaction, "durability": durability}
-            writer = TableWriter(self._connection.native, options, self._config()["params"])
+            writer = TableWriter(self._connection, options, self._config())
             return self._connection.call(writer.write, ids, vectors, payloads)
         body = requests.upsert_body(ids, vectors, None if payloads is None else tables.rows_of(payloads),
                                     None if if_versions is None else as_list(if_versions, "if_versions"))
@@ -142,11 +143,12 @@ class _CollectionWrites:
                      missing: Literal["error", "keep", "delete"] = "error", durability: Durability | None = None
                      ) -> Written:
         """Sets payload fields from the `columns` of a table (default: all), which is written in parts as in `upsert()`.
-        Vectors and other fields stay as they are. An unknown id raises NotFoundError. A missing value raises
-        InvalidError, unless `missing` says to "keep" the stored value or to "delete" the field."""
+        Vectors and other fields stay as they are, so a column for the collection's `text_field` gives a warning.
+        An unknown id raises NotFoundError. A missing value raises InvalidError, unless `missing` says to "keep" the
+        stored value or to "delete" the field."""
         options = {"collection_name": self.name, "id": id_column, "transaction": self._transaction,
                    "durability": durability}
-        writer = TableWriter(self._connection.native, options, self._config()["params"])
+        writer = TableWriter(self._connection, options, self._config())
         return self._connection.call(writer.set_payloads, table, columns, missing)
 
     def overwrite_payload(self, points: PointId | PointIds | FilterLike, payload: Mapping[str, Any],

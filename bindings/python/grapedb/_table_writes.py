@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import warnings
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
@@ -11,7 +12,9 @@ from . import _native
 from . import _replies as replies
 from . import _requests as requests
 from . import _tables as tables
+from . import _texts as texts
 from ._arguments import as_list
+from ._connection import AsyncConnection, Connection
 from .errors import InvalidError
 from .results import Written
 
@@ -22,8 +25,10 @@ _NO_TABLE = "table: expected a table, such as a DataFrame"
 class TableWriter:
     """`options` are those of grape_upsert_arrow(), without the columns of vectors and payloads."""
 
-    def __init__(self, native: _native.Database, options: Mapping[str, Any], params: Mapping[str, Any]) -> None:
-        self._native, self._options, self._params = native, options, params
+    def __init__(self, connection: Connection | AsyncConnection, options: Mapping[str, Any],
+                 config: Mapping[str, Any]) -> None:
+        self._connection, self._native, self._options = connection, connection.native, options
+        self._params, self._texts = config["params"], texts.settings_if_any(config)
         self._rows = 0
         self._written = Written(0, 0, False)
 
@@ -33,6 +38,9 @@ class TableWriter:
         with self._noting_progress():
             for part in tables.parts(tables.with_one_type(table, self._options["id"])):
                 source, names, dense = tables.columns_of(part)
+                if vectors is ... and not options and self._has_only_texts(names, {*dense} - {*(payloads or ())}):
+                    self._write_texts(part, source, tables.payload_columns(payloads, names, [self._options["id"]]))
+                    continue
                 chosen = options["vectors"] if options else tables.vector_columns(vectors, names, dense, self._params)
                 fields = tables.payload_columns(payloads, names, [self._options["id"], *chosen.values()])
                 options = {**self._options, "vectors": chosen, "payload": fields}
@@ -52,11 +60,10 @@ class TableWriter:
             for part in tables.parts(tables.with_one_type(table, key), _NO_TABLE):
                 source, names, dense = tables.columns_of(part, _NO_TABLE)
                 fields = _fields_to_set(columns, names, dense + tables.vector_names(self._params), key)
-                for piece in tables.slices(part, source, list(dict.fromkeys([key, *fields]))):
-                    rows = tables.rows_of(piece)
-                    if tables.package_of(piece) == "pandas":  # All kinds of missing values become None.
-                        message = requests.encode({"upsert_points": {"payloads": rows}})[0]
-                        rows = json.loads(message)["upsert_points"]["payloads"]
+                if self._texts and self._texts.field in fields and not self._rows:
+                    warnings.warn(f"set_payloads() changes the text in {self._texts.field!r}, but keeps the vector of "
+                                  "the old text; upsert() and upsert_texts() replace both", stacklevel=4)
+                for rows in _row_lists(part, source, [key, *fields]):
                     self._send("batch_update", len(rows), {"operations": [
                         {"set_payload": {"points": [row[key]], "payload": _changes(row, i, fields, missing)}}
                         for i, row in enumerate(rows)]})
@@ -72,6 +79,19 @@ class TableWriter:
                                "or from the beginning of that batch of the table.")
             raise
 
+    def _has_only_texts(self, names: list[str], dense: set[str]) -> bool:
+        named = [each for each in names if each in tables.vector_names(self._params) or each.split(".")[0] == "vector"]
+        return self._texts is not None and self._texts.field in names and not dense and not named
+
+    def _write_texts(self, part: Any, source: Any, fields: list[str]) -> None:
+        assert self._texts is not None
+        key, field = self._options["id"], self._texts.field
+        self._connection.need_model(self._texts.model)
+        for rows in _row_lists(part, source, [key, field, *fields]):
+            vectors, payloads = texts.points_of(self._texts, [row[field] for row in rows],
+                                                [{name: row[name] for name in fields} for row in rows])
+            self._send("upsert_points", len(rows), requests.upsert_body([row[key] for row in rows], vectors, payloads))
+
     def _write_frame(self, frame: Any, options: Mapping[str, Any]) -> None:
         vectors = {name: frame[column] for name, column in options["vectors"].items()}
         body = requests.upsert_body(frame[options["id"]], vectors, tables.rows_of(frame[options["payload"]]))
@@ -86,6 +106,14 @@ class TableWriter:
         last = replies.written(json.loads(bytes(reply))["result"])
         self._rows += rows
         self._written = Written(last.version, (self._written.points or 0) + (last.points or 0), False)
+
+
+def _row_lists(part: Any, source: Any, names: list[str]) -> Iterator[list[dict[str, Any]]]:
+    for piece in tables.slices(part, source, list(dict.fromkeys(names))):
+        rows = tables.rows_of(piece)
+        if tables.package_of(piece) == "pandas":  # All kinds of missing values become None.
+            rows = json.loads(requests.encode({"upsert_points": {"payloads": rows}})[0])["upsert_points"]["payloads"]
+        yield rows
 
 
 def _fields_to_set(given: list[str] | None, names: list[str], vectors: list[str], key: str) -> list[str]:

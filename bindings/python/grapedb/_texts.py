@@ -31,14 +31,18 @@ def text_field_of(config: Mapping[str, Any]) -> object:
     return (config.get("metadata") or {}).get("text_field")
 
 
-def settings_of(config: Mapping[str, Any]) -> Settings:
+def settings_if_any(config: Mapping[str, Any]) -> Settings | None:
     vectors, field = config["params"]["vectors"], text_field_of(config)
     named = {"": vectors} if isinstance(vectors.get("size"), int) else vectors
     models = [(each["model"], name) for name, each in named.items() if each.get("model")]
-    if len(models) != 1 or not isinstance(field, str):
+    return Settings(*models[0], field) if len(models) == 1 and isinstance(field, str) else None
+
+
+def settings_of(config: Mapping[str, Any]) -> Settings:
+    if (found := settings_if_any(config)) is None:
         raise InvalidError("the collection needs one dense vector with a model, and a text field; create it with "
                            "model= and text_field=")
-    return Settings(*models[0], field)
+    return found
 
 
 def points_of(settings: Settings, texts: Iterable[str], payloads: object) -> tuple[Any, list[dict[str, Any]]]:
