@@ -1,5 +1,5 @@
 // Reads arbitrary bytes as each kind of file that `grape import` reads itself. A reader may refuse
-// them, but must return as many rows as it has counted, and CSV must become valid JSON.
+// them, but must return as many rows as it has counted, and other texts must become valid JSON.
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -17,12 +17,13 @@ void read_objects(const std::string& path, input::FileFormat format) {
     input::ReadOptions options;
     options.id_field = "id";
     options.vector_field = "v";
+    options.is_one_value = true;
     const auto reader = input::open_objects(path, format, options);
     const std::optional<uint64_t> count = reader->count();
     uint64_t rows = 0;
     for (std::string_view text; reader->next(text); ++rows)
-        fuzz_check(format != input::FileFormat::csv || grape::base::split_json(text).ok());
-    fuzz_check(rows == count);
+        fuzz_check(format == input::FileFormat::jsonl || grape::base::split_json(text).ok());
+    fuzz_check(rows == count.value_or(format == input::FileFormat::words ? rows : UINT64_MAX));
 }
 
 }  // namespace
@@ -33,7 +34,7 @@ GRAPE_FUZZ_TARGET(import)(const uint8_t* data, size_t size) {
     fuzz_check(::ftruncate(file, 0) == 0 &&
                ::pwrite(file, data, size, 0) == static_cast<ssize_t>(size));
     const std::string path = "/proc/self/fd/" + std::to_string(file);
-    for (const input::FileFormat format : {csv, jsonl, npy, fbin, i8bin}) {
+    for (const input::FileFormat format : {csv, jsonl, words, npy, fbin, i8bin}) {
         try {
             if (!input::has_only_vectors(format)) {
                 read_objects(path, format);

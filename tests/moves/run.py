@@ -3,6 +3,7 @@ tables and the real local models. `./dev moves` installs these packages. GRAPE_P
 PostgreSQL's programs."""
 
 import os
+import pathlib
 import re
 import shutil
 import subprocess
@@ -43,12 +44,19 @@ def check(ids, payloads, distance):
         assert [each.payload for each in found] == payloads and np.array_equal([each.vector for each in found], VECTORS)
 
 
+def contents(folder):
+    return {each.relative_to(folder): each.read_bytes() for each in pathlib.Path(folder).rglob("*") if each.is_file()}
+
+
 def test_chroma():
     ids = [str(each["id"]) for each in ROWS]
     items = chromadb.PersistentClient("chroma", chromadb.Settings(anonymized_telemetry=False)).create_collection(
         "items", embedding_function=None, configuration={"hnsw": {"space": "ip"}})
     items.add(ids, VECTORS, FIELDS, documents=ids)
+    os.rename("chroma", "open")  # this process still has it open
+    before = contents(shutil.copytree("open", "chroma"))
     run_command_for("Chroma")
+    assert contents("chroma") == before
     check(ids, [each | {"document": point} for each, point in zip(FIELDS, ids, strict=True)], "Dot")
 
 
@@ -75,11 +83,12 @@ def test_pgvector():
         values = ",".join(f"({each['id']}, '{each['embedding']}', '{each['code']}', {each['even']})" for each in ROWS)
         run("psql", text=True,
             input="create extension vector; create table items (id int, embedding vector(4), code text, "
-                                     f"even bool); insert into items values {values};")
+                                     f"even bool); insert into items values {values}; "
+                                     "alter table items add note json default '{\n}';")
         run_command_for("pgvector")
     finally:
         run("pg_ctl", "-D", "db", "stop")
-    check(range(len(ROWS)), FIELDS, "Euclid")
+    check(range(len(ROWS)), [each | {"note": {}} for each in FIELDS], "Euclid")
 
 
 def test_hugging_face():

@@ -8,7 +8,9 @@ import random
 import numpy as np
 import openpyxl
 import pyarrow as pa
+import pyarrow.feather
 import pyarrow.parquet
+import pytest
 from formats_test import FIELDS, grape
 
 
@@ -66,3 +68,61 @@ def test_a_workbook_names_the_cells_that_filters_would_miss():
     for text in ("sheet 'Data'", "'price' has numbers that are stored as text, such as '7' in C3", "#DIV/0! in D3",
                  "'sum' has numbers with units", "'day' has dates", "'size' has text"):
         assert text in warnings
+
+
+def large_table(rows=3000, views=False):
+    numbers = np.arange(rows)
+    return pa.table({
+        "id": numbers * 2, "v": pa.FixedSizeListArray.from_arrays(np.arange(rows * 2, dtype=np.float32), 2),
+        "text": [None if i % 7 == 0 else f"é{i}" for i in range(rows)], "odd": numbers % 2 == 1,
+        "kind": pa.array(["a", "b", None] * (rows // 3)).dictionary_encode(),
+        "view": pa.DictionaryArray.from_arrays(numbers % 2, pa.array(["a", "b"], pa.string_view() if views else None)),
+        "day": pa.array(range(rows), "date32"),
+        "parts": [[{"n": i, "tags": ["x"] * (i % 3)}] for i in range(rows)],
+        "json": pa.array([f'{{"n": {i}}}' for i in range(rows)], pa.json_())})
+
+
+def points_of(*words):
+    """Returns the points of a new collection, and the number of requests."""
+    name = f"c{random.getrandbits(64)}"
+    done = json.loads(grape("import", "db", name, *words, "--create", "--distance", "dot", "--no-optimize", "--json"))
+    lines = grape("scroll", "db", name, "--vectors", "--limit", "9999").splitlines()
+    return [json.loads(each) | {"version": 0} for each in lines], done["requests"]
+
+
+@pytest.mark.parametrize("words", [["--id-field", "id"], ["--first-id", "5", "--using", "w", "--drop-column", "day"],
+                                   ["--skip", "1100", "--limit", "1700", "--batch", "600"]])
+@pytest.mark.parametrize("name", ["t.parquet", "t.arrow"])
+def test_batches_of_arrow_give_the_same_points_as_json(name, words):
+    pyarrow.parquet.write_table(large_table(), "t.parquet", row_group_size=2500)
+    pyarrow.feather.write_feather(large_table(views=True), "t.arrow")
+    points, requests = points_of(name, *words)
+    as_json, json_requests = points_of(name, *words, "--type", "text=text")
+    assert points == as_json and len(points) == (1700 if "--limit" in words else 3000)
+    assert "--batch" in words or name == "t.parquet" or (requests, json_requests) == (2, 3)
+
+
+def test_types_that_cannot_be_sent_as_batches_go_as_json():
+    kinds = pa.ListArray.from_arrays(np.arange(3001, dtype=np.int32), pa.array(["a"] * 3000).dictionary_encode())
+    pyarrow.feather.write_feather(large_table().append_column("kinds", kinds), "t.arrow")
+    points, requests = points_of("t.arrow")
+    assert points[-1]["payload"]["kinds"] == ["a"] and requests == 3
+
+
+@pytest.mark.parametrize(("column", "kind", "value", "text"), [
+    ("id", "int64", -1, "id"), ("x", "float64", np.inf, "column 'x'"),
+    ("v", pa.list_(pa.float32()), [np.nan, 1], "vector")])
+def test_errors_in_a_batch_name_the_row_of_the_file(column, kind, value, text):
+    table = large_table().append_column("x", [[0.5] * 3000])
+    values = table[column].to_pylist()
+    values[2500] = value
+    table = table.set_column(table.schema.get_field_index(column), column, pa.array(values, kind))
+    pyarrow.parquet.write_table(table, "t.parquet")
+    error = grape("import", "db", "c", "t.parquet", *FIELDS, code=4)
+    assert f"row 2501: {text}" in error and "resume with --skip 2000" in error
+
+
+def test_a_vector_in_a_struct():
+    pyarrow.parquet.write_table(pa.table({"e": [{"values": [1.0, 2.0]}], "n": [7], "m": [8]}), "t.parquet")
+    (point,), _ = points_of("t.parquet", "--vector-field", "e.values", "--keep-column", "n")
+    assert (point["vector"], point["payload"]) == ([1, 2], {"n": 7})

@@ -145,13 +145,16 @@ const std::vector<Option> kImportOptions = {
     kDistance,
     number_option("skip", "skip the first N rows or lines, for example to resume an import"),
     number_option("limit", "import at most N points"),
-    number_option("batch", "points per request, 1 to 100000; the default is 1000"),
+    number_option(
+        "batch",
+        "points per request, 1 to 100000; the default is 1000, or more for Parquet and Arrow"),
     kDurability,
     choice_option(
         "format", "NAME",
         "format of FILE, if its name does not show it: npy, fvecs, bvecs, jsonl, csv, json, "
-        "tsv, fbin, parquet, arrow",
-        {"npy", "fvecs", "bvecs", "jsonl", "csv", "json", "tsv", "fbin", "parquet", "arrow"}),
+        "tsv, fbin, parquet, arrow, glove",
+        {"npy", "fvecs", "bvecs", "jsonl", "csv", "json", "tsv", "fbin", "parquet", "arrow",
+         "glove"}),
     {.name = "no-optimize", .help = "do not run `grape optimize` afterwards"},
     kQuiet};
 

@@ -1,6 +1,7 @@
-"""Writes binary tables as JSON lines, for `grape import`.
+"""Writes binary tables as JSON lines and batches of Arrow, for `grape import`.
 
-The first line describes the table, and a line that begins with ? is a warning. A dense vector is {"float32": BASE64}.
+The first line describes the table, a line that begins with ? is a warning, and one with # a batch (see _batches.py).
+In JSON, a dense vector is {"float32": BASE64}.
 """
 
 from __future__ import annotations
@@ -24,11 +25,14 @@ from . import _decimals as decimals
 from . import _native, _parquet
 from . import _requests as requests
 from . import _tables as tables
+from ._batches import write_batch
 from ._frames import need
 from ._workbooks import read_sheet
 from .errors import InvalidError
 
 _ROWS = 2048
+#: The program looks at the values of this many rows, so it gets them as JSON.
+_SAMPLED_ROWS = 1000
 _NULL_PARTITION = "__HIVE_DEFAULT_PARTITION__"
 
 
@@ -45,6 +49,8 @@ class _Choice(NamedTuple):
 
     kept: list[str]
     dropped: list[str]
+    #: Whether the program takes batches of Arrow.
+    takes_batches: bool = False
 
     def wants(self, name: str) -> bool:
         return name in self.kept if self.kept else name not in self.dropped
@@ -81,6 +87,17 @@ def _without_json(schema: Any, names: list[str], scan: Callable[[list[str]], Ite
     return found
 
 
+def _slices(batches: Iterable[Any]) -> Iterator[tuple[Any, bool]]:
+    """Yields parts of the batches, and whether they belong to the sampled rows."""
+    left = _SAMPLED_ROWS
+    for batch in batches:
+        sampled = min(left, len(batch))
+        left -= sampled
+        if sampled:
+            yield batch.slice(0, sampled), True
+        yield from ((batch.slice(first, tables.ROWS), False) for first in range(sampled, len(batch), tables.ROWS))
+
+
 def _arrow_table(kind: str, schema: Any, rows: int, batches: Iterator[Any], given: str, choice: _Choice,
                  scan: Callable[[list[str]], Iterable[Any]]) -> _Table:
     """`scan` reads all batches once more, with at least the named columns."""
@@ -89,7 +106,8 @@ def _arrow_table(kind: str, schema: Any, rows: int, batches: Iterator[Any], give
     schema = next(tables.with_labels([schema.empty_table()], schema, rows)).schema
     names = [each for each in schema.names if not each.startswith("__index_level_")]
     field = _vector_field(given, names, tables.columns_of(schema.empty_table())[2])
-    left_out = [each for each in names if each != field and not choice.wants(each)]
+    left_out = [each for each in names if each != field and not choice.wants(each)
+                and (field in names or not field.startswith((f"{each}.", f"{each}[")))]
     unusable = _without_json(schema, [each for each in stored if each in names
                                       and each not in (field, *left_out, *choice.kept, *huge)], scan)
     names = [each for each in names if each not in left_out + unusable]
@@ -101,9 +119,12 @@ def _arrow_table(kind: str, schema: Any, rows: int, batches: Iterator[Any], give
                   "--drop-column does so without a warning")
         for name in sorted(huge):
             _warn(f"the column {name!r} has a number of more than 64 bits, so its whole numbers become text")
-        for batch in (each.slice(first, _ROWS) for each in batches for first in range(0, len(each), _ROWS)):
+        for batch, is_sample in _slices(batches):
             vectors = tables.plain_column(batch[field]) if field in names else None
             vectors = vectors if isinstance(vectors, np.ndarray) and vectors.ndim == 2 else None
+            if (choice.takes_batches and not is_sample and vectors is not None and vectors.dtype.kind in "fiu"
+                    and write_batch(decimals.with_texts(batch.select(names), huge), sys.stdout.buffer)):
+                continue
             rest = batch.select([each for each in names if each != field or vectors is None])
             rest = decimals.with_texts(rest, huge)
             yield b"".join(map(bytes, _native.arrow_lines(rest.__arrow_c_stream__()))).splitlines(), vectors
@@ -239,9 +260,13 @@ def _open_workbook(path: str, field: str) -> _Table:
                    "vector_field": _vector_field(field, names, [])}, parts())
 
 
-def _open_chroma(path: str, name: str) -> _Table:
+def _open_chroma(path: str, name: str, folder: str) -> _Table:
+    """Chroma changes a directory that it opens, so it gets a copy in `folder`."""
     chroma = need("chromadb")
-    client = chroma.PersistentClient(path, chroma.Settings(anonymized_telemetry=False))
+    copy = shutil.copytree(path, os.path.join(folder, "chroma"), copy_function=shutil.copyfile)
+    for each, _, _ in os.walk(copy):
+        os.chmod(each, 0o700)
+    client = chroma.PersistentClient(copy, chroma.Settings(anonymized_telemetry=False))
     names = [each.name for each in client.list_collections()]
     if name not in names:
         raise InvalidError(f"has no collection {name!r}, only: {', '.join(names)}")
@@ -264,9 +289,9 @@ def _open_chroma(path: str, name: str) -> _Table:
                    "id_field": "#id", "distance": {"l2": "euclid", "ip": "dot"}.get(space, space)}, parts())
 
 
-def _open(path: str, field: str, collection: str, choice: _Choice) -> _Table:
+def _open(path: str, field: str, collection: str, choice: _Choice, scratch: str) -> _Table:
     if os.path.isfile(os.path.join(path, "chroma.sqlite3")):
-        return _open_chroma(path, collection)
+        return _open_chroma(path, collection, scratch)
     if os.path.isdir(path):
         folder, name = os.path.split(os.path.abspath(path))
         table = need("lancedb").connect(folder).open_table(name.removesuffix(".lance"))
@@ -299,7 +324,7 @@ def write_table(path: str, field: str, collection: str, choice: str) -> None:
             path = os.path.join(folder, "stdin")
             with open(path, "wb") as copy:
                 shutil.copyfileobj(sys.stdin.buffer, copy)
-        table = _open(path, field, collection, _Choice(*json.loads(choice)))
+        table = _open(path, field, collection, _Choice(*json.loads(choice)), folder)
         out.write(json.dumps(table.head).encode() + b"\n")
         start = b"{" + _json(table.head.get("vector_field")) + b':{"float32":"'
         for lines, vectors in table.parts:

@@ -29,7 +29,7 @@ foreach name : ['__init__.py', '_arguments.py', '_connection.py', '_convert.py',
                 '_requests.py', '_searches.py', '_service.py', '_table_writes.py', '_tables.py', '_texts.py',
                 '_collection_writes.py', '_decimals.py', '_scans.py', '_threads.py', '_types.py', 'collection.py',
                 'database.py', 'embedders.py', 'errors.py', 'filters.py', 'langchain.py', 'qdrant.py', 'results.py',
-                '_compression.py', '_workbooks.py', 'py.typed']
+                '_batches.py', '_compression.py', '_workbooks.py', 'py.typed']
   package_files += fs.copyfile(name, kwargs: package_file)
 endforeach
 subdir('_documents')

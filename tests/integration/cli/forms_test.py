@@ -122,7 +122,6 @@ def ambiguous_files_are_refused_with_their_cause(folder):
             ("a.csv", "id,v\n1,[1]\n", "no column 'w'", "--type", "w=text"), ("a.csv", b"PK\3\4", ".xlsx"),
             ("a.csv", "id,v,a\n1,[1],x\n", 'line 2: "a": "x" is not', "--type", "a=number"),
             ("a.txt", " id | v | a\n----+---+---\n 1 | [1] | x+\n | | y\n(1 row)\n", "--csv"),
-            ("a.json", '{"id": {"0": 1}, "v": {"0": [1]}}', 'orient="records"'),
             ("a.json", '[{"id": 1, "v": [1]},', "cut off"), ("a.jsonl", "{'id': 1}", "double quotes")]:
         grape(folder, "import", "db", "c", write(folder, name, text), *FIELDS, *words, "--create", code=4, text=cause)
 

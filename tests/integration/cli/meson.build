@@ -15,6 +15,7 @@ cli_tests = {
   'qdrant': files('qdrant_test.py'),
   'recall': files('recall_test.py'),
   'repair': files('repair_test.py'),
+  'shapes': files('shapes_test.py'),
   'tables': files('tables_test.py'),
   'where': files('where_test.py'),
 }

@@ -117,14 +117,37 @@ class Import {
         warnings_.add(source.warnings());
     }
 
-    void send(const PointSource& source, const transfer::PointBatch& batch) {
+    // If the rows are refused, they are sent again as JSON, whose errors name the row of the file.
+    void send_arrow(PointSource& source, const transfer::PointBatch& batch) {
+        const std::string options =
+            cat("{\"collection_name\":", support::quote(arguments_.text("COLLECTION")), ",",
+                batch.body, "}");
+        grape_error error = GRAPE_ERROR_INIT;
+        const grape_status status =
+            grape_upsert_arrow(session_.database().handle(), options.c_str(), &batch.rows->schema,
+                               &batch.rows->array, nullptr, &error);
+        if (status == GRAPE_E_INVALID || status == GRAPE_E_LIMIT)
+            return source.repeat_without_arrow();
+        if (status != GRAPE_OK)
+            throw requests::failure_of(
+                {status, error.message, error.detail, grape_error_reason(&error)});
+        points_ += batch.count;
+        ++requests_;
+    }
+
+    void send(PointSource& source, const transfer::PointBatch& batch) {
+        if (batch.rows) return send_arrow(source, batch);
         const std::string request =
             request_text("upsert_points", arguments_.text("COLLECTION"), batch.body);
         try {
             session_.request(request, batch.blobs);
         } catch (const support::Failure& failure) {
             const size_t body_offset = request.size() - batch.body.size() - 2;
-            throw failure.reworded(transfer::placed_message(source, batch, body_offset, failure));
+            const bool is_no_point =
+                failure.reason() == "unknown_member" && failure.field().ends_with(']');
+            throw failure.reworded(cat(
+                transfer::placed_message(source, batch, body_offset, failure),
+                is_no_point ? "; with --vector-field, the other fields become the payload" : ""));
         }
         points_ += batch.count;
         ++requests_;

@@ -65,10 +65,34 @@ std::optional<std::string> id_json(std::string_view text) {
     return is_real_id(core) ? std::nullopt : std::optional(support::quote(text));
 }
 
+// pgvector writes a sparse vector as {1:0.5,3:2}/5, and counts from 1.
+std::optional<std::string> sparse_json(std::string_view text) {
+    std::vector<std::string> indices, values;
+    const std::string_view inner = text.substr(1, text.rfind("}/") - 1);
+    for (const std::string& each :
+         inner.empty() ? std::vector<std::string>() : support::split(inner, ',')) {
+        const std::vector<std::string> parts = support::split(each, ':');
+        const auto index = parse_number<uint32_t>(trimmed(parts[0]));
+        const std::optional<std::string> value = number_json(trimmed(parts.back()));
+        if (parts.size() != 2 || index.value_or(0) == 0 || !value) return std::nullopt;
+        indices.push_back(cat(*index - 1));
+        values.push_back(*value);
+    }
+    return cat("{\"indices\":[", support::join(indices, ","), "],\"values\":[",
+               support::join(values, ","), "]}");
+}
+
 // Takes JSON, and the forms of NumPy, Python and PostgreSQL.
 std::optional<std::string> vector_json(std::string_view given) {
     const support::Json json = support::Json::or_null(given);
     if (json.is(base::JsonKind::object)) return std::string(given);
+    if (given.starts_with('{') && given.find("}/") != given.npos) return sparse_json(given);
+    constexpr size_t kBitsMin = 8;  // fewer digits are probably a number in the wrong column
+    if (given.size() >= kBitsMin && given.find_first_not_of("01") == given.npos)
+        return cat(
+            "[",
+            support::join(given, ",", [](const char& bit) { return std::string_view(&bit, 1); }),
+            "]");
     // Decimal commas would double the number of elements.
     const size_t commas = static_cast<size_t>(std::ranges::count(given, ','));
     size_t spaced = 0;
@@ -163,6 +187,11 @@ bool is_altered_as_number(std::string_view text) {
 }
 
 }  // namespace
+
+bool is_rounded(std::string_view number) {
+    constexpr size_t kSafeBytes = 17;
+    return number.size() > kSafeBytes && loses_digits(number);
+}
 
 const char* name_of(CellType type) {
     constexpr const char* kNames[] = {"empty", "text",          "number", "bool",

@@ -20,6 +20,8 @@ std::optional<CellType> type_named(std::string_view name);
 // Spreadsheets and pandas turn ids such as 17 into 17.0, and long ones into 1.23E+17.
 bool is_real_id(std::string_view text);
 
+// Whether a payload would lack some digits of a number in JSON.
+bool is_rounded(std::string_view number);
 // Returns the JSON for a text, or nothing if it is not of that type.
 std::optional<std::string> json_of(std::string_view text, CellType type);
 

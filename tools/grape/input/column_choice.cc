@@ -10,6 +10,40 @@
 namespace grape::cli::input {
 namespace {
 
+// Returns the object without the value at a path such as a.b or a[0].b, and gives that to `taken`.
+// Objects and arrays that become empty are left out too: the result is then empty.
+std::string without_path(const support::Json& value, std::string_view path,
+                         std::optional<support::Json>& taken) {
+    if (path.empty()) {
+        taken = value;
+        return "";
+    }
+    const bool is_array = value.is(base::JsonKind::array);
+    std::vector<std::pair<std::string, support::Json>> parts = value.members();
+    for (const support::Json& each : value.elements())
+        parts.emplace_back(support::cat("[", parts.size(), "]"), each);
+    if (parts.empty() && (is_array || value.is(base::JsonKind::null)))
+        taken = support::Json::of("null");
+    if (parts.empty()) return std::string(value.raw());
+    std::vector<std::string> out;
+    for (const auto& [name, part] : parts) {
+        std::string_view rest = path.substr(std::min(name.size(), path.size()));
+        const bool is_on_path =
+            !taken && path.starts_with(name) && (rest.empty() || rest[0] == '.' || rest[0] == '[');
+        if (rest.starts_with('.')) rest.remove_prefix(1);
+        const std::string text =
+            is_on_path ? without_path(part, rest, taken) : std::string(part.raw());
+        if (!text.empty())
+            out.push_back(is_array ? text : support::cat(support::quote(name), ":", text));
+    }
+    if (out.empty()) return "";
+    return support::cat(is_array ? "[" : "{", support::join(out, ","), is_array ? "]" : "}");
+}
+
+bool may_be_nested(const std::string& field) {
+    return field.find_first_of(".[") != field.npos;
+}
+
 class ColumnChoice final : public ObjectReader {
   public:
     ColumnChoice(std::unique_ptr<ObjectReader> all, const ReadOptions& options, bool is_table)
@@ -25,7 +59,8 @@ class ColumnChoice final : public ObjectReader {
     bool next(std::string_view& text) override {
         has_ended_ = !all_->next(text);
         if (has_ended_) return false;
-        const base::JsonParts row = all_->object(text);
+        base::JsonParts row = all_->object(text);
+        if (may_be_nested(options_.vector_field)) lift_vector(row);
         object_.assign(1, '{');
         for (const auto& [name, value] : row.parts) {
             unseen_.erase(name);
@@ -42,6 +77,11 @@ class ColumnChoice final : public ObjectReader {
         text = object_ += '}';
         return true;
     }
+    // The converter has left out the unwanted columns.
+    std::optional<ArrowRows> next_rows(uint64_t count_max, uint64_t bytes_max) override {
+        return all_->next_rows(count_max, bytes_max);
+    }
+    void put_back_rows() override { all_->put_back_rows(); }
     std::vector<std::string> warnings() const override {
         std::vector<std::string> out = all_->warnings();
         if (!has_ended_) return out;
@@ -62,6 +102,20 @@ class ColumnChoice final : public ObjectReader {
   private:
     const char* option() const { return options_.kept.empty() ? "--drop-column" : "--keep-column"; }
 
+    // Makes a nested vector a field whose name is its path. Below a null or an empty array, it is
+    // null.
+    void lift_vector(base::JsonParts& row) {
+        const std::string& path = options_.vector_field;
+        const support::Json whole(row.value);
+        if (whole.find(path)) return;
+        std::optional<support::Json> vector;
+        lifted_ = without_path(whole, path, vector);
+        if (!vector) return;
+        lifted_ = support::cat("{", support::quote(path), ":", vector->raw(),
+                               lifted_.empty() ? "}" : "," + lifted_.substr(1));
+        row = all_->object(lifted_);
+    }
+
     bool is_wanted(const std::string& name) const {
         if (options_.kept.empty()) return std::ranges::count(options_.dropped, name) == 0;
         return std::ranges::count(options_.kept, name) != 0 || name == options_.id_field ||
@@ -75,7 +129,7 @@ class ColumnChoice final : public ObjectReader {
     const ReadOptions options_;
     const bool is_table_;
     std::set<std::string> unseen_;  // of the names in the options
-    std::string object_;
+    std::string object_, lifted_;
     bool has_ended_ = false;
 };
 
@@ -83,7 +137,8 @@ class ColumnChoice final : public ObjectReader {
 
 std::unique_ptr<ObjectReader> with_chosen_columns(std::unique_ptr<ObjectReader> all,
                                                   const ReadOptions& options, bool is_table) {
-    if (options.kept.empty() && options.dropped.empty()) return all;
+    if (options.kept.empty() && options.dropped.empty() && !may_be_nested(options.vector_field))
+        return all;
     return std::make_unique<ColumnChoice>(std::move(all), options, is_table);
 }
 

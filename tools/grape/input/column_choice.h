@@ -1,4 +1,5 @@
-// Leaves out the columns of a table, or the fields of JSON objects, that the user does not want.
+// Leaves out the columns of a table, or the fields of JSON objects, that the user does not want,
+// and finds a vector field such as a.b.
 // Not thread-safe.
 #pragma once
 

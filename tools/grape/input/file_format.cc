@@ -30,6 +30,7 @@ std::optional<FileFormat> format_named(const std::string& name) {
         {i8bin, " i8bin "},
         {jsonl, " jsonl ndjson json "},
         {csv, " csv tsv tab psv txt "},
+        {words, " vec glove "},
         {table, " parquet pq arrow arrows feather ipc npz h5 hdf5 xlsx lance "}};
     for (const auto& [format, names] : kNames) {
         if (name.find(' ') == name.npos && names.find(support::cat(' ', name, ' ')) != names.npos)

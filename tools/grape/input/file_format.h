@@ -7,8 +7,8 @@
 
 namespace grape::cli::input {
 
-// The Python package reads a `table` (json_reader.h).
-enum class FileFormat : uint8_t { npy, fvecs, bvecs, fbin, u8bin, i8bin, jsonl, csv, table };
+// The Python package reads a `table` (table_reader.h). `words` is in word_vectors.h.
+enum class FileFormat : uint8_t { npy, fvecs, bvecs, fbin, u8bin, i8bin, jsonl, csv, table, words };
 
 inline bool has_only_vectors(FileFormat format) {
     return format < FileFormat::jsonl;

@@ -1,47 +1,64 @@
-// JsonReader reads the objects of JSON lines, of an array, or that just follow each other. NaN
-// becomes null. Not thread-safe.
+// JsonReader reads the objects of JSON lines, of an array, or that just follow each other. It also
+// takes the other shapes of json_shapes.h. NaN becomes null. Not thread-safe.
 #pragma once
+
+#include <deque>
+#include <set>
 
 #include "tools/grape/input/line_reader.h"
 
 namespace grape::cli::input {
 
-class JsonReader : public ObjectReader {
+// Applies the option --type to objects.
+class TypeChoice {
   public:
-    // `program` writes the text, unless it is empty.
-    JsonReader(const std::string& path, CellTypes types,
-               const std::vector<std::string>& program = {})
-        : lines_(path, LineReader::kLineBytesMax, program), types_(std::move(types)) {}
+    explicit TypeChoice(CellTypes types) : types_(std::move(types)) {}
+
+    // The new text is valid until the next call.
+    void apply(std::string_view& text, const ObjectReader& reader);
+    // Names the fields that no object has had.
+    std::vector<std::string> warnings(const ObjectReader& reader) const;
+
+  private:
+    const CellTypes types_;
+    std::set<std::string> seen_;
+    std::string changed_;
+};
+
+class JsonReader final : public ObjectReader {
+  public:
+    JsonReader(const std::string& path, const ReadOptions& options);
 
     bool next(std::string_view& text) override;
-    uint64_t line_number() const override { return lines_.line_number(); }
+    uint64_t line_number() const override { return number_; }
+    const char* unit() const override { return shape_.empty() ? "line" : "row"; }
     uint64_t bytes_read() const override { return lines_.bytes_read(); }
     const InputFile& file() const override { return lines_.file(); }
     std::optional<uint64_t> count() const override;
     std::vector<std::string> warnings() const override;
     std::string description() const override;
-
-  protected:
-    bool next_text(std::string_view& text);
-    void adjust(std::string_view& text);
+    Defaults defaults() const override { return {vector_field_, "", ""}; }
 
   private:
-    enum class Form : uint8_t { unknown, lines, values, array };
+    // `texts`: each line is a plain text.
+    enum class Form : uint8_t { lines, values, array, texts };
 
+    Form form_of_start();
+    bool next_text(std::string_view& text);
     bool next_value(std::string_view& text);
-    void check_orientation(std::string_view text) const;
-    void apply_types(std::string_view& text);
+    size_t size_of_value();
 
+    const ReadOptions options_;
     LineReader lines_;
-    const CellTypes types_;
-    std::map<std::string, bool> is_seen_;  // of `types_`
-    Form form_ = Form::unknown;
-    bool is_in_array_ = false, has_ended_ = false;
-    uint64_t objects_ = 0;
+    TypeChoice types_;
+    Form form_ = Form::lines;
+    bool is_in_array_ = false, has_ended_ = false, has_bare_values_ = false, is_guess_ = false;
+    std::deque<std::string> ahead_;  // objects that were read, but not yet returned
+    std::string shape_;              // of a file that is one object with all rows
+    std::optional<uint64_t> count_;  // of such a file
+    std::string vector_field_;
+    uint64_t number_ = 0;
     std::string changed_;
 };
-
-// Lets the Python package convert Parquet and other binary tables (grapedb/_convert.py).
-std::unique_ptr<ObjectReader> open_table(const std::string& path, const ReadOptions& options);
 
 }  // namespace grape::cli::input

@@ -45,6 +45,14 @@ std::string_view LineReader::take(size_t size) {
     return part;
 }
 
+bool LineReader::read(char* out, size_t size) {
+    size_t done = buffer_.copy(out, size, begin_);
+    begin_ += done;
+    for (size_t got = 1; done < size && got != 0; done += got)
+        got = text_.read_some(out + done, size - done);
+    return done == size;
+}
+
 bool LineReader::next(std::string_view& line) {
     size_t searched = 0;  // bytes after begin_ without a line end
     size_t end = std::string::npos;

@@ -38,6 +38,8 @@ class LineReader final : public ObjectReader {
     int skip_spaces();
     // Reads bytes that peek() has seen. They are valid until the next call.
     std::string_view take(size_t size);
+    // Reads bytes that are not text. Returns false if there are fewer.
+    bool read(char* out, size_t size);
 
   private:
     bool fill();

@@ -4,6 +4,8 @@
 #include "tools/grape/input/column_choice.h"
 #include "tools/grape/input/csv_reader.h"
 #include "tools/grape/input/json_reader.h"
+#include "tools/grape/input/table_reader.h"
+#include "tools/grape/input/word_vectors.h"
 #include "tools/grape/support/json.h"
 #include "tools/grape/support/text.h"
 
@@ -87,9 +89,11 @@ std::unique_ptr<ObjectReader> open_objects(const std::string& path, FileFormat f
                                            const ReadOptions& options) {
     if (format == FileFormat::csv)
         return with_chosen_columns(std::make_unique<CsvReader>(path, options), options, true);
+    if (format == FileFormat::words)
+        return with_chosen_columns(open_word_vectors(path), options, true);
     if (format == FileFormat::table)
         return with_chosen_columns(open_table(path, options), options, true);
-    return with_chosen_columns(std::make_unique<JsonReader>(path, options.types), options, false);
+    return with_chosen_columns(std::make_unique<JsonReader>(path, options), options, false);
 }
 
 }  // namespace grape::cli::input

@@ -10,11 +10,18 @@
 #include <vector>
 
 #include "core/base/json.h"
+#include "grape/arrow.h"
 #include "tools/grape/input/cell_types.h"
 #include "tools/grape/input/file_format.h"
 #include "tools/grape/input/input_file.h"
 
 namespace grape::cli::input {
+
+// Rows of a table. The structs only point to memory of the reader.
+struct ArrowRows {
+    ArrowSchema schema;
+    ArrowArray array;
+};
 
 class ObjectReader {
   public:
@@ -29,6 +36,13 @@ class ObjectReader {
     // Reads the text of the next object, which object() parses. It is valid until the next call.
     // Returns false at the end of the file.
     virtual bool next(std::string_view& text) = 0;
+    // Reads several objects without converting them, if the next ones are in Arrow's form. They are
+    // valid until the next read.
+    virtual std::optional<ArrowRows> next_rows(uint64_t /*count_max*/, uint64_t /*bytes_max*/) {
+        return std::nullopt;
+    }
+    // Undoes the last read, which must be a successful next_rows().
+    virtual void put_back_rows() {}
     // Line on which the last object begins, or its row in a binary table, starting at 1.
     virtual uint64_t line_number() const = 0;
     virtual const char* unit() const { return "line"; }
@@ -62,6 +76,9 @@ struct ReadOptions {
     std::vector<std::string> kept, dropped;  // columns; at most one list is not empty
     std::string collection;                  // to read from a directory of another database
     std::optional<uint64_t> rows;            // that the file should have
+    bool are_payloads = false;               // the vectors are in another file
+    bool is_one_value = false;               // the format is json, not JSON lines
+    bool wants_arrow = false;                // the caller uses next_rows()
 };
 
 // A vector field such as `dim_*` names one column for each element. Returns the number that takes

@@ -15,6 +15,7 @@ struct VectorParams {
     std::string type = "float32";     // as `datatype` in requests
     std::string memory = "cached";    // or pinned, cold
     std::string model = {};
+    bool is_sparse = false;  // the other members then have no effect
 
     std::string json() const;
 };

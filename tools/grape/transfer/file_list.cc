@@ -4,6 +4,7 @@
 #include <cerrno>
 
 #include "core/base/system/command/owned_handle.h"
+#include "tools/grape/input/word_vectors.h"
 
 namespace grape::cli::transfer {
 namespace {
@@ -93,8 +94,11 @@ FileList::FileList(const syntax::Arguments& arguments)
 
 void FileList::open_next() {
     const std::string& path = paths_[opened_++];
-    const input::FileFormat format = format_of(path, arguments_);
+    input::FileFormat format = format_of(path, arguments_);
     const bool has_field = arguments_.has("vector-field") || arguments_.has("text-field");
+    if (format == input::FileFormat::csv && !has_field && !arguments_.has("format") &&
+        input::format_name(path) == "txt" && input::has_word_vectors(path))
+        format = input::FileFormat::words;
     if (arguments_.has_one_of({"keep-column", "drop-column"}) && !has_field &&
         !arguments_.has("payloads") && format != input::FileFormat::table) {
         throw arguments_.wrong(
@@ -112,12 +116,16 @@ void FileList::open_next() {
                                      rows_);
         return;
     }
-    if (format != input::FileFormat::table && arguments_.has("payloads"))
-        throw arguments_.wrong(
-            "--payloads: only for vector files; JSON lines contain their own payloads");
     input::ReadOptions options = read_options(arguments_, format);
     if (arguments_.has("payloads")) options.kept = options.dropped = {};  // they are for that file
-    source_ = make_line_source(input::open_objects(path, format, options), arguments_, rows_);
+    options.is_one_value = arguments_.text_or("format", input::format_name(path)) == "json";
+    options.wants_arrow = !arguments_.has("payloads") && !arguments_.has("dry-run");
+    std::unique_ptr<input::ObjectReader> objects = input::open_objects(path, format, options);
+    if (format != input::FileFormat::table && arguments_.has("payloads") &&
+        objects->defaults().vector_field.empty())
+        throw arguments_.wrong(
+            "--payloads: only for vector files; JSON lines contain their own payloads");
+    source_ = make_line_source(std::move(objects), arguments_, rows_);
 }
 
 bool FileList::advance(uint64_t points) {

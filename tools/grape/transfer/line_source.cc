@@ -2,6 +2,7 @@
 // collection.
 #include <algorithm>
 #include <deque>
+#include <utility>
 
 #include "tools/grape/support/output.h"
 #include "tools/grape/support/text.h"
@@ -17,7 +18,10 @@ class LineSource final : public PointSource {
   public:
     LineSource(std::unique_ptr<input::ObjectReader> lines, const syntax::Arguments& arguments,
                Rows rows)
-        : lines_(std::move(lines)), maker_(*lines_, arguments), left_(rows.limit) {
+        : lines_(std::move(lines)),
+          maker_(*lines_, arguments),
+          left_(rows.limit),
+          has_batch_size_(arguments.has("batch")) {
         if (arguments.has("payloads"))
             payloads_ = open_payloads(arguments, lines_->file().path(), lines_->count());
         if (peek(0)) header_ = read_export_header(*lines_, peeked_.front().text);
@@ -26,8 +30,12 @@ class LineSource final : public PointSource {
             first_id(arguments, maker_.takes_points() || !lines_->defaults().id_field.empty());
         leaves_ids_ = next_id_ && !arguments.has_one_of({"first-id", "append", "replace"}) &&
                       peek(0) && support::Json::or_null(peeked_.front().text).find("id");
-        for (std::string_view line; skipped_ < rows.skip && next_line(line); ++skipped_)
-            count_point();
+        for (std::string_view line; skipped_ < rows.skip;) {
+            const auto many = peeked_.empty() ? lines_->next_rows(rows.skip - skipped_, UINT32_MAX)
+                                              : std::nullopt;
+            if (!many && !next_line(line)) break;
+            for (int64_t i = 0; i < (many ? many->array.length : 1); ++i, ++skipped_) count_point();
+        }
     }
 
     uint64_t total() const override {
@@ -69,6 +77,7 @@ class LineSource final : public PointSource {
     std::vector<std::string> warnings() const override {
         std::vector<std::string> out = lines_->warnings();
         if (payloads_) std::ranges::copy(payloads_->warnings(), std::back_inserter(out));
+        std::ranges::copy(findings_.warnings(), std::back_inserter(out));
         if (leaves_ids_)
             out.emplace_back(
                 "the points are numbered from 0, and \"id\" is only a payload field; "
@@ -93,6 +102,7 @@ class LineSource final : public PointSource {
         batch = PointBatch();
         places_.clear();
         maker_.clear();
+        if (next_arrow(has_batch_size_ ? count_max : UINT64_MAX, batch)) return true;
         batch.body = "\"points\":[";
         std::string_view line;
         while (batch.count < count_max && left_ > 0 &&
@@ -114,6 +124,14 @@ class LineSource final : public PointSource {
         return batch.count > 0;
     }
 
+    void repeat_without_arrow() override {
+        lines_->put_back_rows();
+        uses_arrow_ = false;
+        if (next_id_) *next_id_ -= arrow_count_;
+        points_ -= arrow_count_;
+        left_ += std::exchange(arrow_count_, 0);
+    }
+
     std::string place(size_t index, std::string_view) const override {
         return place_of(index < places_.size() ? places_[index] : 0);
     }
@@ -125,6 +143,22 @@ class LineSource final : public PointSource {
     };
     // The first points may have no vector.
     static constexpr size_t kPeekedMax = 1000;
+
+    // The first rows are always read as objects, for the findings.
+    bool next_arrow(uint64_t count_max, PointBatch& batch) {
+        if (!uses_arrow_ || !peeked_.empty() || findings_.sampled < Findings::sample_size)
+            return false;
+        const uint64_t ids_left = next_id_ ? UINT64_MAX - *next_id_ : UINT64_MAX;
+        const auto rows = lines_->next_rows(
+            std::min({count_max, left_, has_ids_left_ ? ids_left : 0}), kBatchBytesMax);
+        if (!rows) return false;
+        maker_.take(*rows, next_id_, batch);
+        arrow_count_ = batch.count;
+        if (next_id_) *next_id_ += batch.count;
+        points_ += batch.count;
+        left_ -= batch.count;
+        return true;
+    }
 
     std::string place_of(uint64_t line) const {
         return cat(lines_->file().path(), ": ", lines_->unit(), ' ', line);
@@ -173,7 +207,10 @@ class LineSource final : public PointSource {
     PointMaker maker_;
     bool has_ids_left_ = true, leaves_ids_ = false;
     uint64_t left_ = 0;
-    uint64_t points_ = 0;  // read so far
+    const bool has_batch_size_;
+    bool uses_arrow_ = true;
+    uint64_t arrow_count_ = 0;  // of the last such batch
+    uint64_t points_ = 0;       // read so far
     std::optional<ExportHeader> header_;
     std::deque<Line> peeked_;  // read, but not yet imported
     Line line_;

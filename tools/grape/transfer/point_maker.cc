@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstring>
+#include <numeric>
 
 #include "tools/grape/support/embedder.h"
 #include "tools/grape/support/text.h"
@@ -13,6 +14,8 @@ namespace {
 using base::JsonKind;
 using support::cat;
 using support::Json;
+
+constexpr const char* kNumbersName = "\nid";  // of a column that no table has
 
 support::Failure invalid(const auto&... what) {
     return {support::Exit::invalid, cat(what...)};
@@ -56,6 +59,20 @@ std::optional<std::string> packed_floats(std::string_view json) {
     bytes.resize(json.size() * 3 / 4);
     if (seen >> 31 != 0 || bytes.empty() || bytes.size() % sizeof(float) != 0) return std::nullopt;
     return bytes;
+}
+
+// An MD5 hash, for example.
+void note_id(const base::JsonText& id, Findings& findings) {
+    constexpr size_t kUuidDigits = 32;
+    if (id.kind != JsonKind::string || id.text.size() < kUuidDigits + 2 ||
+        !findings.respelled_id.empty())
+        return;
+    std::string digits(id.text.substr(1, id.text.size() - 2));
+    const size_t hyphens = std::erase(digits, '-');
+    const bool is_uuid = digits.size() == kUuidDigits && (hyphens == 0 || hyphens == 4) &&
+                         digits.find_first_not_of("0123456789abcdefABCDEF") == digits.npos;
+    if (is_uuid && (hyphens == 0 || digits != support::lowered(digits)))
+        findings.respelled_id = id.text;
 }
 
 void end_object(std::string& out) {
@@ -142,10 +159,15 @@ requests::NamedVectors PointMaker::vectors_of(const base::JsonParts& object) {
     };
     requests::NamedVectors out;
     const Json vectors = Json::of(json);
-    if (vectors.is(JsonKind::array) || vectors.find("blob")) {
-        out.push_back({using_, {dim_of(vectors)}});
+    const auto add = [&](const std::string& name, const Json& vector) {
+        out.push_back({name, {dim_of(vector)}});
+        out.back().second.is_sparse = vector.find("indices").has_value();
+    };
+    if (vectors.is(JsonKind::array) || vectors.find("blob") ||
+        vectors["indices"].is(JsonKind::array)) {
+        add(using_, vectors);
     } else {
-        for (const auto& [name, each] : vectors.members()) out.push_back({name, {dim_of(each)}});
+        for (const auto& [name, each] : vectors.members()) add(name, each);
     }
     clear();
     return out;
@@ -166,6 +188,7 @@ void PointMaker::append_spelled(const base::JsonParts& object, bool has_id, bool
         ++findings.without_vector;
     for (const auto& [name, value] : object.parts) {
         if (name == "version") continue;
+        if (name == id_field_) note_id(value, findings);
         if (name == "payload") findings.note_kinds(Json(value));
         out += cat(support::quote(name == id_field_ ? "id" : name), ":");
         out += name == "vector" ? named(vector_json(Json(value), true)) : std::string(value.text);
@@ -180,6 +203,7 @@ void PointMaker::append_made(const base::JsonParts& object, bool has_id, std::st
     if (!has_id) {
         const base::JsonText* id = field_of(object, id_field_);
         if (id == nullptr) throw missing_field(id_field_, "is required by --id-field", object);
+        note_id(*id, findings);
         out += cat("\"id\":", id->text, ",");
     }
     std::string vector = "null";
@@ -200,6 +224,9 @@ void PointMaker::append_made(const base::JsonParts& object, bool has_id, std::st
         const bool is_vector = !vector_field_.empty() &&
                                (name == vector_field_ || input::element_in(vector_field_, name));
         if (is_vector || (!has_id && name == id_field_)) continue;
+        if (value.kind == JsonKind::real && findings.rounded_field.empty() &&
+            input::is_rounded(value.text))
+            findings.rounded_field = name;
         payload += cat(support::quote(name), ":", value.text, ",");
     }
     end_object(payload);
@@ -212,6 +239,42 @@ void PointMaker::append(const base::JsonParts& object, std::optional<uint64_t> i
     batch.body += id ? cat("{\"id\":", *id, ",") : "{";
     takes_points() ? append_spelled(object, id.has_value(), is_exported, batch.body, findings)
                    : append_made(object, id.has_value(), batch.body, findings);
+}
+
+void PointMaker::take(const input::ArrowRows& rows, std::optional<uint64_t> first_id,
+                      PointBatch& batch) {
+    const auto count = static_cast<size_t>(rows.array.length),
+               offset = static_cast<size_t>(rows.array.offset);
+    batch.count = count;
+    batch.rows = rows;
+    batch.body =
+        cat("\"id\":", support::quote(first_id ? kNumbersName : id_field_), ",\"vectors\":{",
+            support::quote(using_), ":", support::quote(vector_field_), "}");
+    if (!first_id) return;
+    numbers_.ids.resize(offset + count);
+    std::iota(numbers_.ids.begin() + rows.array.offset, numbers_.ids.end(), *first_id);
+    numbers_.buffers = {nullptr, numbers_.ids.data()};
+    numbers_.column = rows;  // for its functions `release`
+    ArrowSchema& schema = numbers_.column.schema;
+    ArrowArray& array = numbers_.column.array;
+    schema = {"L", kNumbersName, nullptr, 0, 0, nullptr, nullptr, schema.release, nullptr};
+    array = {std::ssize(numbers_.ids),
+             0,
+             0,
+             2,
+             0,
+             numbers_.buffers.data(),
+             nullptr,
+             nullptr,
+             array.release,
+             nullptr};
+    numbers_.schemas.assign(rows.schema.children, rows.schema.children + rows.schema.n_children);
+    numbers_.arrays.assign(rows.array.children, rows.array.children + rows.array.n_children);
+    numbers_.schemas.push_back(&schema);
+    numbers_.arrays.push_back(&array);
+    batch.rows->schema.children = numbers_.schemas.data();
+    batch.rows->array.children = numbers_.arrays.data();
+    batch.rows->schema.n_children = ++batch.rows->array.n_children;
 }
 
 size_t PointMaker::blob_bytes() const {

@@ -4,6 +4,8 @@
 // A dense vector may be {"float32": BASE64}. Such vectors, and those of texts, become blobs.
 #pragma once
 
+#include <array>
+
 #include "tools/grape/transfer/point_source.h"
 
 namespace grape::cli::transfer {
@@ -17,6 +19,8 @@ class PointMaker {
     // These two throw a Failure without a position. `id` is missing if the object has its own.
     void append(const base::JsonParts& object, std::optional<uint64_t> id, bool is_exported,
                 PointBatch& batch, Findings& findings);
+    // Makes the whole batch from rows of a table. `first_id` is missing if they have their own ids.
+    void take(const input::ArrowRows& rows, std::optional<uint64_t> first_id, PointBatch& batch);
     // Returns the sizes of the dense vectors of an object.
     requests::NamedVectors vectors_of(const base::JsonParts& object);
 
@@ -29,6 +33,15 @@ class PointMaker {
     struct Floats {
         size_t dim = 0;  // 0: not known before `texts_` are computed
         std::vector<float> values = {};
+    };
+
+    // A column of ids, and the columns of a table with it.
+    struct Numbers {
+        std::vector<uint64_t> ids;
+        std::array<const void*, 2> buffers = {};
+        input::ArrowRows column = {};
+        std::vector<ArrowSchema*> schemas;
+        std::vector<ArrowArray*> arrays;
     };
 
     void append_spelled(const base::JsonParts& object, bool has_id, bool is_exported,
@@ -46,6 +59,7 @@ class PointMaker {
     const bool is_dry_run_;
     std::vector<Floats> blobs_;
     std::vector<std::string> texts_;
+    Numbers numbers_;
 };
 
 }  // namespace grape::cli::transfer

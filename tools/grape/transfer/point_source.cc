@@ -81,10 +81,12 @@ std::unique_ptr<input::ObjectReader> open_payloads(const syntax::Arguments& argu
     const input::FileFormat format =
         name == "txt" ? input::FileFormat::jsonl
                       : input::format_named(name).value_or(input::FileFormat::jsonl);
-    if (input::has_only_vectors(format))
+    if (input::has_only_vectors(format) || format == input::FileFormat::words)
         throw arguments.wrong("--payloads: " + path + " has vectors, not payloads");
     input::ReadOptions options = read_options(arguments, format);
     options.rows = rows;
+    options.are_payloads = true;
+    options.is_one_value = name == "json";
     options.vector_field = format == input::FileFormat::table ? kNoVectorField : "";
     std::unique_ptr<input::ObjectReader> reader = input::open_objects(path, format, options);
     const std::optional<uint64_t> payloads = reader->count();
@@ -103,7 +105,17 @@ NewCollection collection_for(requests::NamedVectors vectors, const syntax::Argum
             arguments.text_or("distance", distance.empty() ? params.distance : distance);
         if (support::is_local_model(embedder)) params.model = embedder;
     }
-    NewCollection out = {support::cat("\"vectors\":", requests::vectors_json(vectors)), false, {}};
+    std::vector<std::string> sparse;
+    for (const auto& [name, params] : vectors) {
+        if (params.is_sparse) sparse.push_back(support::quote(name) + ":{}");
+    }
+    std::erase_if(vectors, [](const auto& each) { return each.second.is_sparse; });
+    NewCollection out = {
+        support::cat("\"vectors\":", vectors.empty() ? "{}" : requests::vectors_json(vectors)),
+        false,
+        {}};
+    if (!sparse.empty())
+        out.members += support::cat(",\"sparse_vectors\":{", support::join(sparse, ","), "}");
     if (embedder.empty()) return out;
     out.members += support::cat(",\"metadata\":{\"text_field\":", support::quote(field), "}");
     out.indexes.emplace_back(requests::path_of_key(field), text_index_for(arguments));

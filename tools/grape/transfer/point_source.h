@@ -30,6 +30,8 @@ struct PointBatch {
     std::string body;            // members of upsert_points after collection_name
     std::vector<size_t> starts;  // offset in `body` of the JSON from each line
     std::vector<grape_blob> blobs;
+    // If set, the points are these, and `body` has the options of grape_upsert_arrow().
+    std::optional<input::ArrowRows> rows;
 };
 
 // The part of a file to import.
@@ -43,6 +45,8 @@ class PointSource {
     // Reads the next batch of at most `count_max` points, fewer if the request would become too
     // large. Its blobs are valid until the next call. Returns false if there are no more points.
     virtual bool next(uint64_t count_max, PointBatch& batch) = 0;
+    // Undoes the last call of next(), whose batch had `rows`. Later batches have none.
+    virtual void repeat_without_arrow() {}
     // Returns the position in the file of point `index` in the last batch, such as "FILE: row 17".
     // `field` is the part of the request that the error is about, such as "batch.payloads" or
     // "points".
