@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import argparse
 import hashlib
-import math
 import tempfile
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -22,7 +21,7 @@ import numpy as np
 import sets
 from grapedb.embedders import as_function, local_model
 
-LIMIT = 10
+LIMIT = sets.LIMIT
 MODEL = "Xenova/all-MiniLM-L6-v2"  # the model "local"
 THRESHOLDS = (0.3, 0.4, 0.5)
 #: Takes a question and its vector, and returns the positions of the best texts.
@@ -96,11 +95,6 @@ def lance(folder: Path, data: sets.Set, vectors: Any) -> Search:
         question.replace('"', " ")).limit(LIMIT).to_list()]
 
 
-def ndcg(found: list[int], relevant: set[int]) -> float:
-    gain = sum(1 / math.log2(place + 2) for place, one in enumerate(found[:LIMIT]) if one in relevant)
-    return gain / sum(1 / math.log2(place + 2) for place in range(min(LIMIT, len(relevant))))
-
-
 def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
     parser.add_argument("--sets", default="demo,cranfield,names,faq-de,faq-ru,faq-zh-cn", help="which to measure")
@@ -125,7 +119,7 @@ def main() -> None:
                                               "LanceDB": lance(Path(folder), data, vectors)}
             if not rows:
                 print(f"{'set':<10} questions", *(f"{each:>8}" for each in searches))
-            rows.append([np.mean([ndcg(search(data.questions[i], asked[i]), data.relevant[i]) for i in half])
+            rows.append([np.mean([sets.ndcg(search(data.questions[i], asked[i]), data.relevant[i]) for i in half])
                          for search in searches.values()])
             print(f"{name:<10} {len(half):9}", *(f"{each:8.3f}" for each in rows[-1]), flush=True)
             # The English sets have different subjects, so they do not answer each other's questions.

@@ -1,15 +1,17 @@
-"""The sets of texts and questions that run.py measures."""
+"""The sets of texts and questions that run.py and typos.py measure."""
 
 from __future__ import annotations
 
 import html
 import json
+import math
 import random
 import re
 from pathlib import Path
 from typing import NamedTuple
 
 DEMO = Path(__file__).resolve().parents[2] / "examples/demo/data"
+LIMIT = 10
 
 
 class Set(NamedTuple):
@@ -85,3 +87,8 @@ def names(count: int = 2000, questions: int = 240) -> Set:
         out.questions.append(form.format(row[0], row[1], DEVICES[row[2]], FAULTS[row[3]]))
         out.relevant.append({i for i, other in enumerate(rows) if all(other[k] == row[k] for k in shared)})
     return out
+
+
+def ndcg(found: list[int], relevant: set[int]) -> float:
+    gain = sum(1 / math.log2(place + 2) for place, one in enumerate(found[:LIMIT]) if one in relevant)
+    return gain / sum(1 / math.log2(place + 2) for place in range(min(LIMIT, len(relevant))))

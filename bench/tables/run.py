@@ -3,7 +3,8 @@
 
 Each import runs in a new process, and ends when its data is on disk. LanceDB does not sync its files, so it is
 measured with and without fsync() of them. It builds no index, so Grape is also measured without background work.
-Loading the packages does not count, except for the command `grape`.
+Loading the packages does not count, except for the wall time of the command `grape`. Its CPU time is without that
+of importing a file of one row.
 """
 
 import argparse
@@ -47,17 +48,36 @@ def write_file(data: str, path: str, megabytes: int) -> None:
             writer.write_table(part.append_column("id", [np.arange(first, first + len(part))]))
 
 
-def import_once(engine: str, path: str, folder: str) -> float:
+def cpu_seconds() -> float:
+    return sum(os.times()[:4])
+
+
+def run_command(path: str, folder: str) -> None:
+    subprocess.run([os.path.join(os.path.dirname(grapedb.__file__), "grape"), "import", folder, "c", path,
+                    "--create", "--id-field", "id", "--no-optimize", "--json"],
+                   check=True, stdout=subprocess.DEVNULL, env=os.environ | {"GRAPE_PYTHON": sys.executable})
+
+
+def import_once(engine: str, path: str, folder: str) -> tuple[float, float]:
+    """Returns the wall time and the CPU time."""
     lancedb = importlib.import_module("lancedb") if engine.startswith("LanceDB") else None
-    file, started = parquet.ParquetFile(path), time.perf_counter()
+    file, start_up = parquet.ParquetFile(path), 0.0
+    first = next(file.iter_batches(1))
+    first["id"].to_numpy()  # pyarrow loads further packages
     if engine == "grape import":
-        subprocess.run([os.path.join(os.path.dirname(grapedb.__file__), "grape"), "import", folder, "c", path,
-                        "--create", "--id-field", "id", "--no-optimize", "--json"],
-                       check=True, stdout=subprocess.DEVNULL, env=os.environ | {"GRAPE_PYTHON": sys.executable})
+        parquet.write_table(arrow.table(first), f"{folder}.parquet")
+        before = cpu_seconds()
+        run_command(f"{folder}.parquet", folder)
+        start_up = cpu_seconds() - before
+        shutil.rmtree(folder)
+    started, before = time.perf_counter(), cpu_seconds() + start_up
+    if engine == "grape import":
+        run_command(path, folder)
     elif lancedb is None:
         with grapedb.open(folder, background=engine == "Grape") as db:
             db.create_collection("c", 384).upsert(file)
-            return time.perf_counter() - started
+            seconds = time.perf_counter() - started
+        return seconds, cpu_seconds() - before
     else:
         batches = arrow.RecordBatchReader.from_batches(file.schema_arrow, file.iter_batches())
         lancedb.connect(folder).create_table("c", batches, schema=file.schema_arrow)
@@ -65,7 +85,7 @@ def import_once(engine: str, path: str, folder: str) -> float:
             descriptor = os.open(each, os.O_RDONLY)
             os.fsync(descriptor)
             os.close(descriptor)
-    return time.perf_counter() - started
+    return time.perf_counter() - started, cpu_seconds() - before
 
 
 def memory_of(process: int) -> tuple[int, int]:
@@ -91,10 +111,10 @@ def measure(engine: str, path: str, folder: str) -> dict[str, Any]:
                 time.sleep(0.02)
         watcher = threading.Thread(target=watch)
         watcher.start()
-        seconds = float(child.communicate()[0])
+        seconds, cpu = map(float, child.communicate()[0].split())
         watcher.join()
     shutil.rmtree(folder)
-    return {"seconds": seconds, "memory": peaks[0] // 10**6, "mapped": peaks[1] // 10**6}
+    return {"seconds": seconds, "cpu": cpu, "memory": peaks[0] // 10**6, "mapped": peaks[1] // 10**6}
 
 
 def main() -> None:
@@ -105,15 +125,16 @@ def main() -> None:
     parser.add_argument("--child", nargs=3, help=argparse.SUPPRESS)
     options = parser.parse_args()
     if options.child:
-        print(import_once(*options.child))
+        print(*import_once(*options.child))
         return
     with tempfile.TemporaryDirectory(prefix="grape-bench-") as work:
         path, folder = os.path.join(work, "gloss.parquet"), os.path.join(work, "db")
         write_file(options.data, path, 0)
-        rounds = [[measure(each, path, folder)["seconds"] for each in ENGINES] for _ in range(options.rounds)]
-        for engine, seconds in zip(ENGINES, zip(*rounds, strict=True), strict=bool(rounds)):
-            print(f"{engine}: {statistics.median(seconds):.2f} s ({min(seconds):.2f} to {max(seconds):.2f})",
-                  flush=True)
+        rounds = [[measure(each, path, folder) for each in ENGINES] for _ in range(options.rounds)]
+        for engine, found in zip(ENGINES, zip(*rounds, strict=True), strict=bool(rounds)):
+            seconds = [each["seconds"] for each in found]
+            print(f"{engine}: {statistics.median(seconds):.2f} s ({min(seconds):.2f} to {max(seconds):.2f}), "
+                  f"CPU {statistics.median(each['cpu'] for each in found):.2f} s", flush=True)
         for megabytes in options.megabytes:
             write_file(options.data, path, megabytes)
             for engine in ENGINES[:2]:

@@ -98,6 +98,10 @@ bench_relevance() {
     run_with_wheel relevance "$@"
 }
 
+bench_typos() {
+    run_with_package bench/relevance/typos.py "$@"
+}
+
 install_text_peers() {
     "$1/bin/pip" install --quiet -r bench/text/requirements.txt
 }

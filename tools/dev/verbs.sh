@@ -70,6 +70,8 @@ usage: ./dev COMMAND [OPTION...]
   bench url            compare the CPU time of searches through a URL with that of qdrant-client
   bench relevance [--folder FOLDER] [--half tuning]
                        compare how well questions are answered with Chroma and LanceDB
+  bench typos [--folder FOLDER]
+                       measure what the tolerance for typing errors gains and costs
   bench cluster [cost] measure requests, failover and idle shards in a cluster of three processes, or
                        its CPU time next to that of a single server
   bench cluster migration [--points N] [--graphs]
@@ -228,7 +230,7 @@ verb_bench() {
         shift
     fi
     [ "${1:-}" = -- ] && shift
-    if [[ $name =~ ^(application|cluster|data|deleting|encryption|large|live|multi|python|relevance|scaling|server|sqlite|streaming|tables|tenants|url)$ ]]; then
+    if [[ $name =~ ^(application|cluster|data|deleting|encryption|large|live|multi|python|relevance|scaling|server|sqlite|streaming|tables|tenants|typos|url)$ ]]; then
         "bench_$name" "$@"
         return
     fi
