@@ -42,7 +42,8 @@ def measure(name: str, data: sets.Set, folder: str) -> None:
         for typos in (False, True):
             started = time.process_time()
             scores = [statistics.mean(
-                sets.ndcg([hit.id for hit in points.search(text={"text": each}, typos=typos, payload=False)], wanted)
+                sets.ndcg([int(hit.id) for hit in points.search(text={"text": each}, typos=typos, payload=False)],
+                          wanted)
                 for each, wanted in questions) for questions in (asked, wrong)]
             milliseconds = (time.process_time() - started) * 1000 / len(asked) / 2
             print(f"{name}, {words} words, typos={typos}: {scores[0]:.3f} as they are, {scores[1]:.3f} misspelled, "

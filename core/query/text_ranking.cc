@@ -14,7 +14,7 @@
 #include "core/index/text/question_words.h"
 #include "core/index/text/typos.h"
 #include "core/query/posting_ranking.h"
-#include "core/query/similar_words.h"
+#include "core/query/words/similar_words.h"
 
 namespace grape::query {
 namespace {

@@ -79,7 +79,8 @@ def some_files():
     (Field("name").wildcard("*.pdf", ignore_case=True), 0), (Field("name").prefix("STRASSE", ignore_case=True), 0),
     (Field("name").substring("FÉ.", ignore_case=True), 1), (Field("name").isin(["izmir"], ignore_case=True), 2),
     (Field("name").wildcard("İZM?R".lower(), ignore_case=True), 2),
-    ("name matches '*.md'", 1), ("name not matches '*.*' and name not matches '{*'", 2), ("name = izmir IGNORING CASE", 2),
+    ("name matches '*.md'", 1), ("name not matches '*.*' and name not matches '{*'", 2),
+    ("name = izmir IGNORING CASE", 2),
     ("name in ('6f9619ff8b86d011b42d00c04fc964ff', oak) ignoring case", 3), ("name contains SS ignoring case", 0),
     ("name starts with caf ignoring case and name != oak ignoring case", 1), ("name contains strase with typos", 0),
 ])
@@ -120,6 +121,6 @@ def test_strict_mode_has_the_limits_of_exact_checks(files):
     files.update(strict_mode_config={"enabled": True, "condition_max_size": 2, "unindexed_filtering_retrieve": False})
     name = Field("name")
     assert files.count(name.isin(["izmir", "b"], ignore_case=True)) == 1
-    for condition in (name.isin("a b c".split(), ignore_case=True), name.substring("a", ignore_case=True),
+    for condition in (name.isin(["a", "b", "c"], ignore_case=True), name.substring("a", ignore_case=True),
                       name.prefix("a", ignore_case=True), name.wildcard("*a")):
         fails(grapedb.LimitError, lambda each=condition: files.count(each), "strict mode")

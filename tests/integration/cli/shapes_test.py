@@ -53,7 +53,8 @@ def test_json_that_is_not_a_list_of_rows(folder, content, payloads, field):
     ([{"data": [{"v": A}], "n": 1}], ["--vector-field", "data[0].v"], [A], [{"n": 1}]),
     ([{"e.v": A, "e": {"v": B}}], ["--vector-field", "e.v"], [A], [{"e": {"v": B}}]),
     # The forms of pgvector.
-    ([{"v": "{1:0.5,3:2}/5"}], ["--vector-field", "v", "--using", "s"], [{"s": {"indices": [0, 2], "values": [0.5, 2]}}],
+    ([{"v": "{1:0.5,3:2}/5"}], ["--vector-field", "v", "--using", "s"],
+     [{"s": {"indices": [0, 2], "values": [0.5, 2]}}],
      [{}]),
     ([{"v": "10000001"}], ["--vector-field", "v"], [[1, 0, 0, 0, 0, 0, 0, 1]], [{}]),
 ])
@@ -68,7 +69,8 @@ def test_single_rows_and_nested_vectors(folder, content, words, vectors, payload
     ("p.txt", 'an "oak"\r\n\r\n', [{"text": 'an "oak"'}, {"text": ""}]),
     ("p.json", '{"name": {"0": "oak", "1": "elm"}}', NAMED),
     ("p.txt", "[Music]\n b", [{"text": "[Music]"}, {"text": " b"}]),
-    ("p.json", '{"x": {"name": "oak"}, "y": {"name": "elm"}}', [{"key": "x", "name": "oak"}, {"key": "y", "name": "elm"}]),
+    ("p.json", '{"x": {"name": "oak"}, "y": {"name": "elm"}}',
+     [{"key": "x", "name": "oak"}, {"key": "y", "name": "elm"}]),
     ("p.json", '{"name": ["oak", "elm"]}', NAMED),
     ("p.json", json.dumps({"data": NAMED}), NAMED),
 ])

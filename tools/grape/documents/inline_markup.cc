@@ -90,7 +90,7 @@ size_t InlineMarkup::read_target(std::string_view text) {
         if (text[size] == '(') ++depth;
         if (text[size] == ')') --depth;
     }
-    // Only a title may follow the target, so `[1](who measured it)` is text.
+    // Only a title may follow the target, so `[1](an old source)` is text.
     const std::string_view target = support::trimmed(text.substr(2, size - 3));
     const size_t space = target.find(' ');
     if (space != target.npos && target.find_first_of("\"'</.=") == target.npos) {

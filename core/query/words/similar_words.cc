@@ -1,4 +1,4 @@
-#include "core/query/similar_words.h"
+#include "core/query/words/similar_words.h"
 
 #include <algorithm>
 #include <map>
