@@ -111,6 +111,21 @@ def test_a_stopped_index_or_flush_is_completed_later(both):
     assert points.count({"must": [{"key": "text", "match": {"text": "word7"}}]}) == COUNT
 
 
+def test_a_stopped_pattern_leaves_no_partial_answer(both):
+    db, handle = both
+    points, dice = db.collection("c"), random.Random(os.environ["GRAPE_SEED"])
+    points.upsert(range(COUNT), np.ones((COUNT, 64)), [{"name": f"{i}{'ab' * 100}"} for i in range(COUNT)])
+    points.create_index("name", "keyword")
+    db.flush()
+    statuses = []
+    for length, timeout_ms in enumerate([1, *(dice.randrange(1, 12) for _ in range(5))], 60):
+        condition = {"must": [{"key": "name", "match": {"wildcard": f"*{'a?' * length}*", "ignore_case": True}}]}
+        request = {"count_points": {"collection_name": "c", "filter": condition}}
+        statuses.append(Stop(timeout_ms=timeout_ms).send(handle, request))
+        assert points.count(condition) == COUNT
+    assert statuses[0] == CANCELLED and set(statuses) <= {0, CANCELLED}
+
+
 def test_a_transaction_continues_without_its_stopped_write(both):
     db, handle = both
     with db.transaction() as transaction:

@@ -59,6 +59,8 @@ def a_configuration_from_a_pipe_keeps_its_keys(folder):
     assert "# api_key: set" in run(*words, stdin=key)
     assert "more than one document" in run(*words, stdin="log_level: info\n---\n" + key, code=2)
     assert "cannot be read" in run("--print-config", "--config", folder, code=2)
+    assert "not with tabs" in run(*words, stdin="service:\n\thttp_port: 1\n", code=2)
+    assert "tabs" not in run(*words, stdin="service: [\n", code=2)
 
 
 def a_pipe_is_not_reloaded(folder):

@@ -350,9 +350,10 @@ bool has_one_document(const std::string& text) {
 Status read_file(const std::string& path, Loaded& out) {
     std::ifstream file(path);
     if (!file) return Status::make_invalid(path, ": cannot be read");
+    std::string text;
     try {
         // The file may be a pipe, which can be read only once.
-        const std::string text(std::istreambuf_iterator<char>(file), {});
+        text.assign(std::istreambuf_iterator<char>(file), {});
         const YAML::Node document = YAML::Load(text);
         if (!has_one_document(text)) {
             return Status::make_invalid(
@@ -362,6 +363,10 @@ Status read_file(const std::string& path, Loaded& out) {
         return status.ok() ? status : status.with_context(path);
     } catch (const std::ios_base::failure&) {
         return Status::make_invalid(path, ": cannot be read");
+    } catch (const YAML::ParserException& error) {
+        const bool has_tab = text.find("\n\t") != text.npos || text.find(" \t") != text.npos;
+        return Status::make_invalid(path, ": ", error.what(),
+                                    has_tab ? "; indent with spaces, not with tabs" : "");
     } catch (const std::exception& error) {
         return Status::make_invalid(path, ": ", error.what());
     }
