@@ -25,6 +25,7 @@ pub(crate) fn message(search: &QueryPoints<'_>, on: &Collection<'_>) -> Option<M
         with_vector: None,
         prefetch: None,
         lookup_from: None,
+        matches_key: None,
     } = search
     else {
         return None;

@@ -543,7 +543,7 @@ impl Calls {
                 let call = call!(Collection::search(on, query(&arguments["query"])?));
                 let call = set_options!(call, arguments, using: text, limit: unsigned, offset: unsigned,
                     score_threshold: number, params: search_params, filter: filter, with_payload: parts,
-                    with_vector: parts, prefetch: prefetches, lookup_from: lookup_from);
+                    with_vector: parts, prefetch: prefetches, lookup_from: lookup_from, matches_key: text);
                 Ok(hits_json(&run!(self, call)))
             }
             "query_batch_points" => {
