@@ -31,7 +31,7 @@ posting_sources = files(
   'sparse/segment_indexes.cc', 'sparse/sparse_index.cc', 'sparse/sparse_memory_index.cc', 'sparse/sparse_search.cc',
   'sparse/sparse_writer.cc', 'text/bm25_vector.cc', 'text/languages.cc', 'text/letters.cc', 'text/multilingual.cc',
   'text/patterns.cc', 'text/qdrant_stems.cc', 'text/question_words.cc', 'text/stopwords.cc', 'text/tokenizer.cc',
-  'text/typos.cc', 'text/unicode.cc',
+  'text/similar_words.cc', 'text/typos.cc', 'text/unicode.cc',
 )
 
 # A library of its own, so that a test can replace it by stemmer_absent.cc.

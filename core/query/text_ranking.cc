@@ -7,14 +7,15 @@
 #include <algorithm>
 #include <bitset>
 #include <numeric>
+#include <set>
 
 #include "core/base/check.h"
 #include "core/base/math/functions.h"
+#include "core/index/field/field_scan.h"
 #include "core/index/field/field_segment.h"
 #include "core/index/text/question_words.h"
-#include "core/index/text/typos.h"
+#include "core/index/text/similar_words.h"
 #include "core/query/posting_ranking.h"
-#include "core/query/words/similar_words.h"
 
 namespace grape::query {
 namespace {
@@ -27,6 +28,8 @@ using index::field::PartSpan;
 using index::field::RowBitset;
 using index::field::TokenWeight;
 using index::field::VersionInterval;
+using index::text::SimilarWord;
+using index::text::SimilarWords;
 using index::text::WordCounts;
 using index::text::WordRole;
 
@@ -58,6 +61,43 @@ void weigh_question(std::span<const WordRole> roles, const WordCounts& words,
     // The question is probably about something else, such as another code with the same prefix.
     if (present == 0 || missing_names == 0) return;
     for (double& each : rarities) each *= present / (present + missing_names);
+}
+
+// Reads all distinct tokens of a segment, but no postings unless some are outdated.
+Status offer_tokens(const ShardSource& shard, const FieldSegment& segment, SimilarWords& similar) {
+    const RowBitset& current = shard.written_in(segment.interval());
+    const bool is_all_current = shard.count_written_in(segment.interval()) == segment.entry_count();
+    index::field::ValueScan scan(segment.section(), 0, segment.section().value_count());
+    for (;;) {
+        GRAPE_ASSIGN(const bool more, scan.next());
+        if (!more) return {};
+        if (scan.ordinal() % 16 == 0) GRAPE_TRY(shard.stop().check());
+        if (!similar.wants(scan.key())) continue;
+        GRAPE_ASSIGN(const uint64_t uses, is_all_current
+                                              ? scan.postings().size()
+                                              : segment.count_current(current, scan.postings()));
+        if (uses != 0) similar.offer(scan.key(), uses);
+    }
+}
+
+Status offer_tokens(const ShardSource& shard, const index::field::KeyList& text,
+                    SimilarWords& similar) {
+    std::set<std::string_view> offered;
+    for (size_t i = 0; i < text.size(); ++i) {
+        if (i % 16 == 0) GRAPE_TRY(shard.stop().check());
+        if (similar.wants(text[i]) && offered.insert(text[i]).second) similar.offer(text[i], 1);
+    }
+    return {};
+}
+
+Status offer_tokens(const ShardSource& shard, const index::field::FieldMemoryView& memory,
+                    SimilarWords& similar) {
+    for (uint32_t i = 0; i < memory.length(); ++i) {
+        const auto& entry = memory.segment().entry(i);
+        if (shard.alive(entry.row) && shard.written_at(entry.row) == entry.version)
+            GRAPE_TRY(offer_tokens(shard, memory.segment().keys(entry), similar));
+    }
+    return {};
 }
 
 class TextRanking {
@@ -133,7 +173,24 @@ Result<std::vector<SimilarWord>> TextRanking::similar_to(std::span<const std::st
     for (size_t i = 0; i < words.size(); ++i) {
         if (roles_[i] == WordRole::common) tolerant[i].clear();
     }
-    return find_similar_words(shard_, query_.field, field_, tolerant);
+    SimilarWords similar(tolerant);
+    if (std::ranges::none_of(tolerant, index::text::Typos::errors_allowed)) return similar.take();
+    for (const auto& source : field_.sources) {
+        const FieldSegment* segment = source->as_segment();
+        GRAPE_TRY(segment != nullptr ? offer_tokens(shard_, *segment, similar)
+                                     : offer_tokens(shard_, *source->as_memory(), similar));
+    }
+    index::field::FieldValues values;
+    for (const VersionInterval interval : field_.uncovered()) {
+        const RowBitset& rows = shard_.written_in(interval);
+        for (uint32_t row = rows.next(0); row < rows.size(); row = rows.next(row + 1)) {
+            GRAPE_ASSIGN(const std::string payload, shard_.payload(row));
+            index::field::extract_field(payload::PayloadView(payload), query_.field, field_.type,
+                                        values);
+            GRAPE_TRY(offer_tokens(shard_, values.keys(), similar));
+        }
+    }
+    return similar.take();
 }
 
 Status TextRanking::read_terms() {
