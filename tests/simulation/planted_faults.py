@@ -89,7 +89,6 @@ FAULTS = [
     ("stuck_read_asks_one", "net/cluster/router.cc", "running.shown) index = std::max(index, each);", "running.shown) {}"),
     ("stuck_read_after_restart", "net/cluster/replica.cc", "{from, std::max(applied_, once_shown_),", "{from, applied_,"),
     ("failed_move_forgotten", CLEAN_UP, "if (!own.has_failed) {", "if (true) {"),
-    ("late_write_not_repaired", CLEAN_UP, "kLateWriteMs = 10'000", "kLateWriteMs = 0"),
     ("dead_node_not_repaired", CLEAN_UP, "        if (is_restore) {", "if (true) {"),
     ("zones_not_spread", "net/cluster/balancer.cc", "if (now == 0 || !can_balance", "if (now < 2 || !can_balance"),
 ]

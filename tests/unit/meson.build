@@ -117,7 +117,8 @@ endif
 if get_option('server') and libraft.found()
   unit_tests += {'cluster': {'needs': [world_dep, host_dep], 'suites': ['server', 'extra'], 'sources': files(
     'net/cluster/cluster_test.cc', 'net/cluster/load_test.cc', 'net/cluster/shard_codec_test.cc',
-    'net/cluster/zero_vectors_test.cc', 'net/cluster/one_copy_test.cc', 'net/raft/group_test.cc',
+    'net/cluster/zero_vectors_test.cc', 'net/cluster/one_copy_test.cc', 'net/cluster/clean_up_test.cc',
+    'net/raft/group_test.cc',
   )}}
 endif
 
