@@ -67,7 +67,12 @@ def is_found(build, test, path, correct, faulty):
                    ROOT / "tests" / "::".join(test)]
         variables = os.environ | {"GRAPE_SERVER": str(program)}
         runs = (subprocess.run(command, env=variables, capture_output=True, check=False) for _ in range(3))
-        return any(b"AssertionError" in each.stdout + each.stderr for each in runs)
+        for each in runs:
+            if each.returncode > 1:
+                sys.exit(f"the test could not run:\n{each.stdout.decode()}")
+            if b"AssertionError" in each.stdout + each.stderr:
+                return True
+        return False
 
 
 def main(build, *names):
