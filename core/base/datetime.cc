@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <initializer_list>
 
+#include "core/base/cat.h"
+
 namespace grape::base {
 namespace {
 
@@ -267,6 +269,19 @@ std::optional<int64_t> parse_datetime_us(std::string_view text) {
 bool is_time_without_zone(std::string_view text) {
     const std::optional<Moment> moment = parse_moment(text);
     return moment && moment->lacks_zone;
+}
+
+std::string time_text(uint64_t wall_ms) {
+    constexpr uint64_t kDayMs = kDayUs / 1000, kLastMs = 253'402'300'799'999;  // of the year 9999
+    wall_ms = std::min(wall_ms, kLastMs);
+    const auto days = static_cast<int64_t>(wall_ms / kDayMs);
+    int64_t year = 1970 + days / 366, month = 1;
+    while (days_of(year + 1, 1, 1) <= days) ++year;
+    while (month < 12 && days_of(year, month + 1, 1) <= days) ++month;
+    const auto two = [](auto number) { return cat(100 + number).substr(1); };
+    return cat(year, '-', two(month), '-', two(days - days_of(year, month, 1) + 1), 'T',
+               two(wall_ms / 3'600'000 % 24), ':', two(wall_ms / 60'000 % 60), ':',
+               two(wall_ms / 1000 % 60), '.', cat(1000 + wall_ms % 1000).substr(1), 'Z');
 }
 
 }  // namespace grape::base

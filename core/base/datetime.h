@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 
 namespace grape::base {
@@ -14,5 +15,7 @@ namespace grape::base {
 std::optional<int64_t> parse_datetime_us(std::string_view text);
 // Whether the text is a date with a time of day, but without a zone.
 bool is_time_without_zone(std::string_view text);
+// Returns a time in UTC, such as "2027-01-31T14:30:00.250Z".
+std::string time_text(uint64_t wall_ms);
 
 }  // namespace grape::base

@@ -1,8 +1,10 @@
 #include "core/http_client/client.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/nomem.h"
+#include "core/base/result.h"
 #include "core/base/system/process.h"
 #include "core/http_client/curl.h"
 
@@ -25,16 +27,21 @@ constexpr unsigned kFirstWithPrerequest = 0x075000;
 bool may_be_local(std::string_view url) {
     const std::string_view host = url.substr(std::min(url.find('/'), url.size()));
     return host.starts_with("//localhost") || host.starts_with("//127.") ||
-           host.starts_with("//[::1]");
+           host.starts_with("//[::1]") ||
+           host.substr(0, host.find_first_of(":/", 2)).ends_with(".localhost");
 }
 
 // The state of one request, for the callbacks of libcurl.
 struct Transfer {
+    Transfer(const curl::Library& library, const Request& of) : curl(library), request(of) {}
+
     const curl::Library& curl;
-    curl::Easy* const easy;
     const Request& request;
-    Response response = {};
+    curl::Easy* easy = nullptr;  // while it runs
+    std::vector<curl::List> headers;
+    Response response;
     int sends = 0;  // if libcurl reports them
+    bool is_done = false;
 
     template <typename Number>
     Number info(Info which) const {
@@ -44,7 +51,9 @@ struct Transfer {
     }
 
     Status take_body(std::string_view part) {
-        if (request.sink && info<long>(Info::RESPONSE_CODE) == 200) return request.sink(part);
+        const long status = info<long>(Info::RESPONSE_CODE);
+        if (request.sink && status == 200) return request.sink(part);
+        if (request.range_sink && status == 206) return request.range_sink(part);
         if (response.body.size() + part.size() > request.body_bytes_max)
             return Status::make_io("the response is too large");
         response.body += part;
@@ -76,12 +85,15 @@ struct Transfer {
         return 0;
     }
 
-    // These return a code of libcurl.
-    int set_options(curl::List* headers);
-    int run(curl::Multi* multi);
+    // Returns a code of libcurl.
+    int set_options();
 };
 
-int Transfer::set_options(curl::List* headers) {
+int Transfer::set_options() {
+    // Without the empty header, libcurl would ask the server before it sends a large body.
+    headers.assign(request.headers.size() + 1, {"expect:", nullptr});
+    for (size_t i = 0; i < request.headers.size(); ++i)
+        headers[i] = {request.headers[i].c_str(), &headers[i + 1]};
     int result = 0;
     const auto set = [&](Option option, auto value) {
         if (result == 0) result = curl.easy_setopt(easy, option, value);
@@ -98,7 +110,7 @@ int Transfer::set_options(curl::List* headers) {
         set(Option::POSTFIELDSIZE_LARGE, static_cast<int64_t>(request.body.size()));
         set(Option::POSTFIELDS, request.body.empty() ? "" : request.body.data());
     }
-    set(Option::HTTPHEADER, headers);
+    set(Option::HTTPHEADER, headers.data());
     set_number(Option::NOSIGNAL,
                curl.version >= kFirstWithoutSigpipe || request.url.starts_with("http:") ? 1 : 0);
     set_number(Option::TCP_KEEPALIVE, 1);
@@ -121,11 +133,6 @@ int Transfer::set_options(curl::List* headers) {
         if (!tls->certificate.empty()) set(Option::SSLCERT, tls->certificate.c_str());
         if (!tls->key.empty()) set(Option::SSLKEY, tls->key.c_str());
     }
-    if (const Signer* const signer = request.signer) {
-        set(Option::AWS_SIGV4, signer->scope.c_str());
-        set(Option::USERNAME, signer->access_key.c_str());
-        set(Option::PASSWORD, signer->secret_key.c_str());
-    }
     set(Option::WRITEFUNCTION, &receive<&Transfer::take_body>);
     set(Option::WRITEDATA, this);
     set(Option::HEADERFUNCTION, &receive<&Transfer::take_header>);
@@ -137,73 +144,104 @@ int Transfer::set_options(curl::List* headers) {
     return result;
 }
 
-// curl_easy_perform() would let the caller stop only once per second.
-int Transfer::run(curl::Multi* multi) {
-    for (int running = 0;;) {
-        if (curl.multi_perform(multi, &running) != 0) return curl::kOutOfMemory;
-        if (running == 0) break;
-        if (request.waiting) {
-            response.failure = base::catch_nomem(
-                [&] { return request.waiting(info<long>(Info::REQUEST_SIZE) != 0); });
-            if (!response.failure.ok()) return 0;
-        }
-        if (curl.multi_poll(multi, nullptr, 0, kWaitStepMs, nullptr) != 0)
-            return curl::kOutOfMemory;
-    }
-    int left = 0;
-    const curl::Message* const done = curl.multi_info_read(multi, &left);
-    return done != nullptr ? done->result : curl::kOutOfMemory;
-}
-
 }  // namespace
 
-// The handles for one request at a time. They own its connection.
+// The handles for one call at a time. They own its connections.
 class Client::Channel {
   public:
     Channel() = default;
     ~Channel() {
-        if (easy_ != nullptr) curl_.easy_cleanup(easy_);
+        for (curl::Easy* const each : free_) curl_.easy_cleanup(each);
         if (multi_ != nullptr) curl_.multi_cleanup(multi_);
     }
     Channel(const Channel&) = delete;
     Channel& operator=(const Channel&) = delete;
 
-    Response send(const Request& request) {
-        if (easy_ == nullptr || multi_ == nullptr) return {base::out_of_memory()};
-        // Without the empty header, libcurl would ask the server before it sends a large body.
-        // Some versions would sign this header, although they do not send it.
-        curl::List no_question = {"expect:", nullptr};
-        curl::List* first = request.signer == nullptr ? &no_question : nullptr;
-        std::vector<curl::List> headers(request.headers.size());
-        for (size_t i = headers.size(); i-- > 0; first = &headers[i])
-            headers[i] = {request.headers[i].c_str(), first};
-        Transfer transfer{curl_, easy_, request};
-        int result = transfer.set_options(first);
-        if (result == 0 && curl_.multi_add_handle(multi_, easy_) != 0) result = curl::kOutOfMemory;
-        if (result == 0) {
-            result = transfer.run(multi_);
-            curl_.multi_remove_handle(multi_, easy_);
+    std::vector<Response> send(std::span<const Request> requests) {
+        std::vector<Transfer> transfers;
+        transfers.reserve(requests.size());
+        for (const Request& each : requests) transfers.emplace_back(curl_, each);
+        std::vector<Response> out(requests.size());
+        free_.reserve(std::min(requests.size(), kConnectionsMax));
+        const Status ended = base::catch_nomem([&] { return run(transfers); });
+        for (size_t i = 0; i < out.size(); ++i) {
+            Transfer& each = transfers[i];
+            if (!each.is_done && each.response.failure.ok()) each.response.failure = ended;
+            if (each.easy != nullptr) finish(each, 0);
+            out[i] = std::move(each.response);
         }
-        Response out = std::move(transfer.response);
+        is_used_ = true;
+        return out;
+    }
+
+  private:
+    // curl_easy_perform() would let the caller stop only once per second.
+    Status run(std::span<Transfer> transfers) {
+        if (multi_ == nullptr) return base::out_of_memory();
+        if (transfers.size() > 1)
+            curl_.multi_setopt(multi_, curl::kMultiMaxConnects, static_cast<long>(kConnectionsMax));
+        for (size_t started = 0, done = 0;;) {
+            for (; started < transfers.size() && started - done < kConnectionsMax; ++started) {
+                GRAPE_TRY(start(transfers[started]));
+                done += transfers[started].is_done ? 1U : 0U;
+            }
+            int running = 0, left = 0;
+            if (curl_.multi_perform(multi_, &running) != 0) return base::out_of_memory();
+            const size_t before = done;
+            while (const curl::Message* const message = curl_.multi_info_read(multi_, &left)) {
+                finish(*std::ranges::find(transfers, message->easy, &Transfer::easy),
+                       message->result);
+                ++done;
+            }
+            if (done == transfers.size()) return {};
+            if (done != before) continue;
+            if (const Transfer& first = transfers.front(); first.request.waiting) {
+                GRAPE_TRY(first.request.waiting(first.is_done ||
+                                                first.info<long>(Info::REQUEST_SIZE) != 0));
+            }
+            if (curl_.multi_poll(multi_, nullptr, 0, kWaitStepMs, nullptr) != 0)
+                return base::out_of_memory();
+        }
+    }
+
+    Status start(Transfer& transfer) {
+        if (free_.empty()) {
+            transfer.easy = curl_.easy_init();
+        } else {
+            transfer.easy = free_.back();
+            free_.pop_back();
+        }
+        if (transfer.easy == nullptr) return base::out_of_memory();
+        int result = transfer.set_options();
+        if (result == 0 && curl_.multi_add_handle(multi_, transfer.easy) != 0)
+            result = curl::kOutOfMemory;
+        if (result != 0) finish(transfer, result);
+        return {};
+    }
+
+    // `result` is a code of libcurl. Only the last step can run out of memory.
+    void finish(Transfer& transfer, int result) {
+        curl_.multi_remove_handle(multi_, transfer.easy);
+        Response& out = transfer.response;
         out.status = static_cast<int>(transfer.info<long>(Info::RESPONSE_CODE));
         out.was_sent =
             out.status != 0 || transfer.sends != 0 || transfer.info<long>(Info::REQUEST_SIZE) != 0;
         out.was_resent = curl_.version >= kFirstWithPrerequest
                              ? transfer.sends > 1
                              : is_used_ && transfer.info<long>(Info::NUM_CONNECTS) != 0;
-        is_used_ = true;
         out.retry_after_s = transfer.info<int64_t>(Info::RETRY_AFTER);
-        curl_.easy_reset(easy_);
+        curl_.easy_reset(transfer.easy);
+        GRAPE_DCHECK(free_.size() < free_.capacity());
+        free_.push_back(std::exchange(transfer.easy, nullptr));
         out.is_network_failure = out.failure.ok() && result != 0;
         if (out.is_network_failure)
             out.failure = Status(base::Code::io, std::string(curl_.easy_strerror(result)));
-        return out;
+        transfer.is_done = true;
     }
 
-  private:
     const curl::Library& curl_ = *curl::library();
     curl::Multi* const multi_ = curl_.multi_init();
-    curl::Easy* const easy_ = curl_.easy_init();
+    std::vector<curl::Easy*> free_;
     bool is_used_ = false;
 };
 
@@ -222,7 +260,12 @@ Client::Client() = default;
 Client::~Client() = default;
 
 Response Client::send(const Request& request) {
-    if (Status available = check_available(); !available.ok()) return {std::move(available)};
+    return std::move(send_all({&request, 1}).front());
+}
+
+std::vector<Response> Client::send_all(std::span<const Request> requests) {
+    if (Status available = check_available(); !available.ok() || requests.empty())
+        return std::vector<Response>(requests.size(), {std::move(available)});
     std::unique_ptr<Channel> channel;
     {
         const base::MutexLock lock(mutex_);
@@ -233,11 +276,11 @@ Response Client::send(const Request& request) {
         }
     }
     if (channel == nullptr) channel = std::make_unique<Channel>();
-    Response response = channel->send(request);
+    std::vector<Response> responses = channel->send(requests);
     const base::MutexLock lock(mutex_);
-    if (idle_.size() < kIdleChannelsMax && response.failure.code() != base::Code::nomem)
+    if (idle_.size() < kIdleChannelsMax && responses.back().failure.code() != base::Code::nomem)
         idle_.push_back(std::move(channel));
-    return response;
+    return responses;
 }
 
 }  // namespace grape::http_client

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,14 +15,11 @@
 
 namespace grape::http_client {
 
+inline constexpr size_t kConnectionsMax = 128;  // of one call
+
 // Files in the format PEM. Without `authorities`, those of the system are trusted.
 struct TlsFiles {
     std::string authorities, certificate, key;
-};
-
-// For Amazon's signatures of version 4. `scope` is like "aws:amz:eu-west-1:s3".
-struct Signer {
-    std::string scope, access_key, secret_key;
 };
 
 struct Request {
@@ -44,7 +42,8 @@ struct Request {
     bool follows_redirects = false;
     bool accepts_compression = false;
     const TlsFiles* tls = nullptr;
-    const Signer* signer = nullptr;
+    // Like `sink`, for the status 206.
+    std::function<base::Status(std::string_view part)> range_sink = nullptr;
 };
 
 struct Response {
@@ -73,6 +72,9 @@ class Client {
     Client& operator=(const Client&) = delete;
 
     Response send(const Request& request) GRAPE_EXCLUDES(mutex_);
+    // Sends the requests at the same time, or as many as it has connections for. Only the first one
+    // may have `waiting`, whose error ends them all.
+    std::vector<Response> send_all(std::span<const Request> requests) GRAPE_EXCLUDES(mutex_);
 
   private:
     class Channel;

@@ -34,6 +34,7 @@ std::optional<Library> read_functions(void* file) {
     find(out.easy_strerror, "curl_easy_strerror");
     find(out.multi_init, "curl_multi_init");
     find(out.multi_cleanup, "curl_multi_cleanup");
+    find(out.multi_setopt, "curl_multi_setopt");
     find(out.multi_add_handle, "curl_multi_add_handle");
     find(out.multi_remove_handle, "curl_multi_remove_handle");
     find(out.multi_perform, "curl_multi_perform");

@@ -10,12 +10,12 @@ namespace grape::http_client::curl {
 
 // clang-format off
 #define GRAPE_CURL_OPTIONS(X)                                                                      \
-    X(ACCEPT_ENCODING, 10102) X(AWS_SIGV4, 10305) X(CAINFO, 10065) X(CAPATH, 10097)                \
+    X(ACCEPT_ENCODING, 10102) X(CAINFO, 10065) X(CAPATH, 10097)                                    \
     X(CONNECTTIMEOUT_MS, 156) X(CUSTOMREQUEST, 10036) X(FOLLOWLOCATION, 52) X(HEADERDATA, 10029)   \
     X(HEADERFUNCTION, 20079) X(HTTPHEADER, 10023) X(LOW_SPEED_LIMIT, 19) X(LOW_SPEED_TIME, 20)     \
-    X(MAXREDIRS, 68) X(NOPROXY, 10177) X(NOSIGNAL, 99) X(PASSWORD, 10174) X(POSTFIELDS, 10015)     \
+    X(MAXREDIRS, 68) X(NOPROXY, 10177) X(NOSIGNAL, 99) X(POSTFIELDS, 10015)                        \
     X(POSTFIELDSIZE_LARGE, 30120) X(PROTOCOLS, 181) X(REDIR_PROTOCOLS, 182) X(SSLCERT, 10025)      \
-    X(SSLKEY, 10087) X(TCP_KEEPALIVE, 213) X(TIMEOUT_MS, 155) X(URL, 10002) X(USERNAME, 10173)     \
+    X(SSLKEY, 10087) X(TCP_KEEPALIVE, 213) X(TIMEOUT_MS, 155) X(URL, 10002)                        \
     X(WRITEDATA, 10001) X(WRITEFUNCTION, 20011) X(PREREQFUNCTION, 20312) X(PREREQDATA, 10313)
 #define GRAPE_CURL_INFOS(X)                                                                        \
     X(NUM_CONNECTS, 0x20001A) X(REQUEST_SIZE, 0x20000C) X(RESPONSE_CODE, 0x200002)                 \
@@ -29,6 +29,7 @@ enum class Info : int { GRAPE_CURL_INFOS(GRAPE_CURL_ENUMERATOR) };
 
 inline constexpr long kHttpAndHttps = 3;
 inline constexpr int kOutOfMemory = 27;
+inline constexpr int kMultiMaxConnects = 6;
 
 struct Easy;
 struct Multi;
@@ -56,6 +57,7 @@ struct Library {
     const char* (*easy_strerror)(int);
     Multi* (*multi_init)();
     int (*multi_cleanup)(Multi*);
+    int (*multi_setopt)(Multi*, int option, ...);
     int (*multi_add_handle)(Multi*, Easy*);
     int (*multi_remove_handle)(Multi*, Easy*);
     int (*multi_perform)(Multi*, int* running);

@@ -46,7 +46,7 @@ call_lib = static_library('grape_call', dashboard_sources,
   'call/snapshot_routes.cc', 'call/workers.cc', 'dashboard/files.cc', 'report/audit_log.cc',
   'report/collection_costs.cc', 'report/log.cc', 'report/request_span.cc', 'report/statistics.cc',
   'settings/placeholder.cc', 'settings/qdrant_forms.cc', 'settings/settings.cc', 'settings/tracing.cc',
-  'snapshots/archive.cc', 'snapshots/bucket.cc', 'snapshots/bucket_shelf.cc',
+  'snapshots/archive.cc', 'snapshots/bucket_shelf.cc',
   'snapshots/directory_shelf.cc', 'snapshots/download.cc', 'snapshots/form.cc', 'snapshots/scratch.cc',
   'snapshots/store.cc',
   dependencies: call_needs, kwargs: unit)

@@ -73,6 +73,7 @@ Status open_libcrypto(Libcrypto& out) {
     GRAPE_TRY(find_function(library, "EVP_CipherUpdate", out.EVP_CipherUpdate));
     GRAPE_TRY(find_function(library, "EVP_CipherFinal_ex", out.EVP_CipherFinal_ex));
     GRAPE_TRY(find_function(library, "EVP_PBE_scrypt", out.EVP_PBE_scrypt));
+    GRAPE_TRY(find_function(library, "EVP_Q_digest", out.EVP_Q_digest));
     GRAPE_TRY(find_function(library, "HMAC", out.HMAC));
     return find_algorithms(library, out);
 }

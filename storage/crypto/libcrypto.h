@@ -33,6 +33,8 @@ struct Libcrypto {
     int (*EVP_PBE_scrypt)(const char* passphrase, size_t passphrase_size, const uint8_t* salt,
                           size_t salt_size, uint64_t n, uint64_t r, uint64_t p, uint64_t memory_max,
                           uint8_t* key, size_t key_size);
+    int (*EVP_Q_digest)(void* context, const char* name, const char* properties, const void* data,
+                        size_t data_size, uint8_t* out, size_t* out_size);
     uint8_t* (*HMAC)(const Digest*, const void* key, int key_size, const uint8_t* data,
                      size_t data_size, uint8_t* out, unsigned* out_size);
 

@@ -15,11 +15,11 @@ import socket
 import subprocess
 import time
 
+import buckets
 import pytest
 from programs import built
 from server_support import ROOT, Server, wait_until
 
-MINIO = os.path.join(os.environ.get("GRAPE_BUILD", os.path.join(ROOT, "build")), "minio", "bin", "minio")
 POINT = {"points": [{"id": 9, "vector": [1, 1]}]}
 
 
@@ -102,30 +102,13 @@ def a_quota_allows_only_deletions(folder):
 @contextlib.contextmanager
 def minio(parent):
     """Starts a store with the bucket `backups`, and yields the settings of a server for it."""
-    if not os.path.exists(MINIO):
+    if not buckets.MINIO.exists():
         pytest.skip("MinIO is installed only with micromamba")
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        port = probe.getsockname()[1]
-    os.makedirs(parent + "/minio/backups")
-    variables = {"MINIO_ROOT_USER": "grape", "MINIO_ROOT_PASSWORD": "a secret/+key", "MINIO_UPDATE": "off",
-                 "MINIO_BROWSER": "off", "MINIO_CI_CD": "1", "HOME": parent}
-
-    def is_ready():
-        assert process.poll() is None
-        with contextlib.suppress(OSError), contextlib.closing(http.client.HTTPConnection("127.0.0.1", port)) as client:
-            client.request("GET", "/minio/health/cluster")
-            return client.getresponse().status == 200
-
-    with subprocess.Popen([MINIO, "server", "--quiet", "--address", f"127.0.0.1:{port}", parent + "/minio"],
-                          env=variables) as process:
-        try:
-            wait_until(is_ready)
-            values = {"bucket": "backups", "endpoint_url": f"http://127.0.0.1:{port}", "access_key": "grape",
-                      "secret_key": variables["MINIO_ROOT_PASSWORD"]}
-            yield {"storage__snapshots_config__snapshots_storage": "s3",
-                   **{f"storage__snapshots_config__s3_config__{name}": value for name, value in values.items()}}
-        finally:
-            process.kill()
+    with buckets.minio(parent) as port:
+        values = {"bucket": buckets.BUCKET, "endpoint_url": f"http://127.0.0.1:{port}",
+                  "access_key": buckets.ACCESS_KEY, "secret_key": buckets.SECRET_KEY}
+        yield {"storage__snapshots_config__snapshots_storage": "s3",
+               **{f"storage__snapshots_config__s3_config__{name}": value for name, value in values.items()}}
 
 
 @pytest.mark.extra

@@ -24,7 +24,8 @@ class DirectoryShelf final : public Shelf {
         return base::sync_directory(directory, nullptr);
     }
 
-    base::Result<std::vector<Description>> list(const std::string& folder) const override {
+    base::Result<std::vector<Description>> list(const std::string& folder,
+                                                std::string_view) const override {
         GRAPE_ASSIGN(const std::vector<std::string> names,
                      base::list_directory(top_ + folder, nullptr));
         std::vector<Description> all;
@@ -50,8 +51,9 @@ class DirectoryShelf final : public Shelf {
     }
 
     base::Result<base::File> open(const std::string& folder,
-                                  const std::string& name) const override {
-        return base::File::open(base::cat(top_, folder, name), base::File::Mode::read, nullptr);
+                                  const Description& snapshot) const override {
+        return base::File::open(base::cat(top_, folder, snapshot.name), base::File::Mode::read,
+                                nullptr);
     }
 
     base::Status remove(const std::string& folder, const std::string& name) const override {

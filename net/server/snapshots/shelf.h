@@ -21,7 +21,7 @@ struct Description {
     std::string checksum;  // SHA-256 in hexadecimal; empty if it is not known
 };
 
-// A folder is empty or ends with a slash. Folders and names never come from a client.
+// A folder is empty or ends with a slash. Only `start` can come from a client.
 class Shelf {
   public:
     virtual ~Shelf() = default;
@@ -29,14 +29,15 @@ class Shelf {
     // May move the file `archive`. The snapshot is listed when it is complete and durable.
     virtual base::Status add(const std::string& folder, const std::string& name,
                              const std::string& archive, std::string_view checksum) const = 0;
-    // Leaves out the checksums.
-    virtual base::Result<std::vector<Description>> list(const std::string& folder) const = 0;
+    // Leaves out the checksums. May leave out the names that do not begin with `start`.
+    virtual base::Result<std::vector<Description>> list(const std::string& folder,
+                                                        std::string_view start) const = 0;
     virtual base::Result<std::string> checksum(const std::string& folder,
                                                const std::string& name) const = 0;
     // Returns the names in the top folder.
     virtual base::Result<std::vector<std::string>> folders() const = 0;
     virtual base::Result<base::File> open(const std::string& folder,
-                                          const std::string& name) const = 0;
+                                          const Description& snapshot) const = 0;
     virtual base::Status remove(const std::string& folder, const std::string& name) const = 0;
 };
 

@@ -175,7 +175,7 @@ Status Store::unpack(const Restore& restore, const UseDatabase& use) const {
 }
 
 Result<Description> Store::find(const std::string& folder, std::string_view name) const {
-    GRAPE_ASSIGN(const std::vector<Description> all, shelf_->list(folder));
+    GRAPE_ASSIGN(const std::vector<Description> all, shelf_->list(folder, name));
     const auto found = std::ranges::find(all, name, &Description::name);
     if (found == all.end()) return Status::make_not_found("Snapshot ", name, " not found");
     return *found;
@@ -189,7 +189,7 @@ Result<File> Store::open_any(std::string_view name) const {
     folders.emplace_back();
     for (const std::string& folder : folders) {
         const Result<Description> found = find(folder, name);
-        if (found.ok()) return shelf_->open(folder, found->name);
+        if (found.ok()) return shelf_->open(folder, *found);
         if (found.status().code() != base::Code::not_found) return found.status();
     }
     return Status::make_not_found("Snapshot ", name, " not found");
@@ -300,7 +300,7 @@ Status Store::check_room(uint64_t bytes) const {
 
 Result<std::vector<Description>> Store::list(const Subject& subject) const {
     const std::string folder = folder_of(subject);
-    GRAPE_ASSIGN(std::vector<Description> all, shelf_->list(folder));
+    GRAPE_ASSIGN(std::vector<Description> all, shelf_->list(folder, ""));
     std::ranges::sort(all, {}, &Description::name);
     for (Description& each : all) {
         GRAPE_ASSIGN(each.checksum, shelf_->checksum(folder, each.name));
@@ -310,7 +310,7 @@ Result<std::vector<Description>> Store::list(const Subject& subject) const {
 
 Result<File> Store::open(const Subject& subject, std::string_view name) const {
     GRAPE_ASSIGN(const Description found, find(folder_of(subject), name));
-    return shelf_->open(folder_of(subject), found.name);
+    return shelf_->open(folder_of(subject), found);
 }
 
 Status Store::remove(const Subject& subject, std::string_view name) const {

@@ -16,6 +16,7 @@ TEST(Curl, has_the_numbers_and_layouts_of_its_header) {
     GRAPE_CURL_OPTIONS(GRAPE_SAME_OPTION)
     GRAPE_CURL_INFOS(GRAPE_SAME_INFO)
     EXPECT_EQ(kHttpAndHttps, CURLPROTO_HTTP | CURLPROTO_HTTPS);
+    EXPECT_EQ(kMultiMaxConnects, CURLMOPT_MAXCONNECTS);
     EXPECT_EQ(kOutOfMemory, CURLE_OUT_OF_MEMORY);
     EXPECT_EQ(offsetof(List, next), offsetof(curl_slist, next));
     EXPECT_EQ(offsetof(Message, result), offsetof(CURLMsg, data));

@@ -1,0 +1,19 @@
+// Objects as the files of a folder, which is created by the first write. Thread-safe.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "core/base/path.h"
+#include "storage/objects/object_store.h"
+
+namespace grape::storage::objects {
+
+// Names have at most one slash.
+std::shared_ptr<ObjectStore> make_folder_store(const std::string& folder);
+// Deletes the files of uploads that a crash has interrupted. No upload may be running.
+void remove_unfinished_uploads(const std::string& folder);
+// Creates a folder with its parents.
+base::Status make_folders(const base::Path& folder);
+
+}  // namespace grape::storage::objects
