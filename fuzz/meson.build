@@ -14,6 +14,9 @@ fuzz_targets = {
   'fuzz_point_id': core_dep,
   'fuzz_rest': core_dep,
 }
+if has_archives
+  fuzz_targets += {'fuzz_archive': core_dep}
+endif
 if has_command
   fuzz_targets += {'fuzz_import': [readers_dep, grape_dep]}
 endif

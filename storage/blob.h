@@ -71,6 +71,10 @@ class Blob {
     virtual void announce(uint64_t /*offset*/, uint64_t /*size*/) const {}
     // Whether recent reads have waited for the disk, so that even uncertain ones are worth a hint.
     virtual bool waits_for_disk() const { return false; }
+    // Whether the file is in an archive, so that each round of reads may take many milliseconds.
+    virtual bool is_far() const { return false; }
+    // Whether this read would be such a request, because no cache has its bytes.
+    virtual bool will_fetch(uint64_t /*offset*/, uint64_t /*size*/) const { return false; }
     // A hint that small reads will soon cover the blob, but that it is replaced before moves to
     // huge pages pay off. A mapped file is loaded and verified now.
     virtual base::Status load_for_short_use() const { return {}; }
@@ -119,6 +123,13 @@ class BlobStore {
     virtual base::Result<std::shared_ptr<Blob>> open(const BlobIdentity& identity, BlobKind kind,
                                                      Placement placement) = 0;
     virtual base::Status remove(uint64_t file_number) = 0;
+    // These two are for far files (blobs/far_files.h). The first deletes only the file in the
+    // directory. The second is a hint that open() and a read of this content will follow.
+    virtual base::Status remove_near(uint64_t /*file_number*/) { return {}; }
+    // A range beyond the content stands for its end. Reads all over a file need fewer requests if
+    // it brings `all_checksums`.
+    virtual void announce(const BlobIdentity&, uint64_t /*offset*/, uint64_t /*size*/,
+                          bool /*all_checksums*/) const {}
     // Makes earlier removals durable.
     virtual base::Status sync_removals() = 0;
     // The numbers of all existing files, in ascending order.

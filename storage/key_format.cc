@@ -178,6 +178,12 @@ std::optional<uint64_t> parse_commit_key(std::string_view key) {
 std::string idempotency_key(std::string_view key) {
     return tree_prefix(Tree::keys).append(key);
 }
+std::string session_key(uint64_t session) {
+    return make_key(Tree::sessions, session);
+}
+std::optional<uint64_t> parse_session_key(std::string_view key) {
+    return parse_number_key(Tree::sessions, key);
+}
 std::string log_key(uint64_t file_number) {
     return make_key(Tree::logs, file_number);
 }

@@ -28,6 +28,7 @@ IndexKind index_kind(uint32_t index);
 BlobKind blob_kind(uint32_t index);
 
 enum class Tree : char {
+    sessions = 'a',
     catalogue = 'c',
     feed = 'e',
     files = 'f',
@@ -118,6 +119,9 @@ std::optional<uint64_t> parse_commit_key(std::string_view key);
 std::string idempotency_key(std::string_view key);
 std::string log_key(uint64_t file_number);
 std::optional<uint64_t> parse_log_key(std::string_view key);
+// The key of the last batch that one opening of an archived database has written.
+std::string session_key(uint64_t session);
+std::optional<uint64_t> parse_session_key(std::string_view key);
 std::string undo_key();
 std::string garbage_key();
 // The key that marks a file as being written or already replaced. When the database is opened, it

@@ -18,11 +18,18 @@ storage_env_sources = files(
   'env/page_file.cc', 'env/read_only_env.cc', 'env/recovery.cc', 'env/store_env.cc', 'env/table_blocks.cc',
   'env/table_survey.cc', 'env/file_numbers.cc', 'env/leveldb_records.cc',
 )
+storage_archive_sources = files(
+  'archive/archived_files.cc', 'archive/expiry.cc', 'archive/fetcher.cc', 'archive/format.cc', 'archive/history.cc',
+  'archive/journal.cc', 'archive/mirror.cc', 'archive/range_cache.cc', 'archive/shipper.cc', 'archive/state.cc',
+  'archive/table.cc', 'archive/tier.cc', 'archive/verify.cc', 'objects/aws.cc', 'objects/digests.cc',
+  'objects/exchange.cc', 'objects/folder_store.cc', 'objects/http_store.cc', 'objects/xml.cc',
+)
 # gcc cannot inline xxHash's functions with -Og.
 xxhash_args = get_option('optimization') == 'g' ? ['-DXXH_NO_INLINE_HINTS=1'] : []
 storage_libs = [
   static_library('grape_storage', storage_sources,
     cpp_args: xxhash_args, dependencies: [schema_dep, leveldb_dep, xxhash_dep, lz4_dep], kwargs: library_unit),
+  static_library('grape_storage_archive', storage_archive_sources, dependencies: lz4_dep, kwargs: library_unit),
   # The file system interface that LevelDB uses. It derives from LevelDB's classes, so it is compiled without
   # RTTI: some builds of LevelDB have none, and linking would fail.
   static_library('grape_storage_env', storage_env_sources,

@@ -37,6 +37,8 @@ class WriteBatch {
     bool empty() const { return count_ == 0; }
     size_t count() const { return count_; }
     size_t size_bytes() const { return data_.size(); }
+    // Archives store these (docs/formats/archive.md).
+    std::string_view bytes() const { return data_; }
     // Calls `put` or `remove` for each entry, in the order in which they were added.
     void for_each(const std::function<void(std::string_view, std::string_view)>& put,
                   const std::function<void(std::string_view)>& remove) const;

@@ -8,6 +8,7 @@
 
 #include <atomic>
 #include <list>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -22,6 +23,7 @@
 #include "storage/blobs/blob_format.h"
 #include "storage/blobs/blob_store.h"
 #include "storage/blobs/block_cache.h"
+#include "storage/blobs/far_files.h"
 #include "storage/crypto/keyring.h"
 
 namespace grape::storage::blobs {
@@ -40,6 +42,10 @@ struct DiskBlobOptions {
     size_t descriptors_max = base::system::cached_files_max();
     size_t cache_bytes = 0;  // for blocks of cold blobs
     base::FileFaults* faults = nullptr;
+    // With these, all blobs are cold, because a mapped file could not leave the disk.
+    std::shared_ptr<FarFiles> far = nullptr;
+    std::map<uint64_t, std::string> names = {};  // of files that do not have the usual ones
+    bool is_archive = false;                     // `directory` has no other files
 };
 
 std::unique_ptr<BlobStore> make_disk_blob_store(const DiskBlobOptions& options);
@@ -77,6 +83,9 @@ struct BlobDirectory {
         : options(with), descriptors(with.descriptors_max, with.faults), cache(with.cache_bytes) {}
 
     base::Path path_of(uint64_t file_number, BlobKind kind) const;
+    std::shared_ptr<const FarFile> find_far(uint64_t file_number) const {
+        return options.far == nullptr ? nullptr : options.far->find(file_number);
+    }
 
     const DiskBlobOptions options;
     const bool has_existed = base::exists(options.directory);
@@ -91,8 +100,8 @@ struct BlobDirectory {
 class BlobFile {
   public:
     // Reads and checks the header, index and footer of `file`.
-    static base::Result<BlobFile> check(const base::File& file, BlobName name,
-                                        const BlobIdentity& identity, const crypto::Keyring* keys);
+    static base::Result<BlobFile> check(AnyFile file, BlobName name, const BlobIdentity& identity,
+                                        const crypto::Keyring* keys);
     // Reads none of them, and later ignores damage in the page table. Each content page must still
     // match its own checksum.
     static base::Result<BlobFile> assume(std::string path, const BlobName& name,
@@ -110,14 +119,14 @@ class BlobFile {
     // Fills `out` with verified and decrypted content pages, starting with content page `first`.
     // The size of `out` must be a multiple of the page size. `cache` may be null, and otherwise
     // keeps the table pages of this `blob`.
-    base::Status read_pages(const base::File& file, uint64_t first, base::MutableBytes out,
+    base::Status read_pages(AnyFile file, uint64_t first, base::MutableBytes out,
                             BlockCache* cache = nullptr, uint64_t blob = 0) const;
     // The first one and the number of the table pages to read for this one. A cache that has room
     // also gets the neighbours.
     std::pair<uint64_t, uint64_t> tables_to_read(uint64_t table_page,
                                                  const BlockCache* cache) const;
     // Reads and verifies every content page, at most 85 pages at a time.
-    base::Status read_all(const base::File& file) const;
+    base::Status read_all(AnyFile file) const;
     base::Status damaged(const base::Status& why) const { return why.with_context(path_); }
 
   private:
@@ -125,7 +134,7 @@ class BlobFile {
     BlockCache::Block keep_table(base::Bytes page, BlockCache* cache,
                                  const BlockCache::Key& key) const;
     // Returns the verified table page, or only its checksums if the file is not encrypted.
-    base::Result<BlockCache::Block> read_table(const base::File& file, BlockCache* cache,
+    base::Result<BlockCache::Block> read_table(AnyFile file, BlockCache* cache,
                                                const BlockCache::Key& key) const;
 
     std::string path_;
@@ -145,7 +154,12 @@ base::Status check_blob_range(const std::string& path, uint64_t content_bytes, u
 struct OpenedBlobFile {
     base::File descriptor;
     BlobFile file;
+    std::shared_ptr<const FarFile> far = nullptr;  // instead of the descriptor
 };
+// Hints at all that BlobFile::check() reads of a far file, and at these content bytes with their
+// checksums.
+void announce_frame(AnyFile file, uint64_t size_bytes);
+void announce_content(AnyFile file, const BlobLayout& layout, uint64_t offset, uint64_t size);
 base::Result<OpenedBlobFile> open_blob_file(const BlobDirectory& directory,
                                             const BlobIdentity& identity, BlobKind kind);
 // Verifies the file as it is on disk now, using a new file descriptor.

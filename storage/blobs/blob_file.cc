@@ -25,7 +25,28 @@ std::string blob_file_name(uint64_t file_number, BlobKind kind) {
 }
 
 base::Path BlobDirectory::path_of(uint64_t file_number, BlobKind kind) const {
-    return options.directory / blob_file_name(file_number, kind);
+    const auto named = options.names.find(file_number);
+    return options.directory /
+           (named != options.names.end() ? named->second : blob_file_name(file_number, kind));
+}
+
+void announce_frame(AnyFile file, uint64_t size_bytes) {
+    if (size_bytes < kFrameBytes || size_bytes > kBlobContentBytesMax) return;
+    const uint64_t index_offset =
+        std::min(BlobLayout::of_file(size_bytes).index_offset, size_bytes);
+    file.begin_reading(0, kBlobPageBytes);
+    file.begin_reading(index_offset, size_bytes - index_offset);
+}
+
+void announce_content(AnyFile file, const BlobLayout& layout, uint64_t offset, uint64_t size) {
+    if (size == 0 || offset >= layout.content_bytes) return;
+    const uint64_t first = offset / kBlobPageBytes,
+                   last = (offset + std::min(size, layout.content_bytes - offset) - 1) /
+                          kBlobPageBytes;
+    const uint64_t first_table = first / kHeadersPerTablePage;
+    file.begin_reading(layout.table_page_offset(first_table),
+                       (last / kHeadersPerTablePage - first_table + 1) * kBlobPageBytes);
+    file.begin_reading(BlobLayout::page_offset(first), (last - first + 1) * kBlobPageBytes);
 }
 
 DescriptorCache::Entry DescriptorCache::find(const std::string& path) {
@@ -79,8 +100,8 @@ Result<BlobFile> BlobFile::assume(std::string path, const BlobName& name,
     return blob;
 }
 
-Result<BlobFile> BlobFile::check(const base::File& file, BlobName name,
-                                 const BlobIdentity& identity, const crypto::Keyring* keys) {
+Result<BlobFile> BlobFile::check(AnyFile file, BlobName name, const BlobIdentity& identity,
+                                 const crypto::Keyring* keys) {
     BlobFile blob;
     blob.path_ = file.path();
     blob.identity_ = identity;
@@ -89,6 +110,7 @@ Result<BlobFile> BlobFile::check(const base::File& file, BlobName name,
         return Status::make_corrupt(file.path(), ": file size is ", size, " bytes, expected ",
                                     identity.size_bytes);
     }
+    if (file.is_far()) announce_frame(file, size);
     BlobPage header;
     GRAPE_TRY(file.read_at(0, header));
     if (keys != nullptr) name.key_id = blob_key_id(header);
@@ -156,12 +178,12 @@ std::pair<uint64_t, uint64_t> BlobFile::tables_to_read(uint64_t table_page,
     return {first, std::min(kAtOnce, layout_.table_page_count - first)};
 }
 
-Result<BlockCache::Block> BlobFile::read_table(const base::File& file, BlockCache* cache,
+Result<BlockCache::Block> BlobFile::read_table(AnyFile file, BlockCache* cache,
                                                const BlockCache::Key& key) const {
     if (cache != nullptr) {
         if (BlockCache::Block kept = cache->find(key)) return kept;
     }
-    auto [first, count] = tables_to_read(key.first, cache);
+    auto [first, count] = tables_to_read(key.first, file.is_far() ? nullptr : cache);
     std::vector<uint8_t> pages(static_cast<size_t>(count) * kBlobPageBytes);
     Status read = file.read_at(layout_.table_page_offset(first), pages);
     if (!read.ok() && count > 1) {  // a bad sector may affect only a neighbour
@@ -182,8 +204,18 @@ Result<BlockCache::Block> BlobFile::read_table(const base::File& file, BlockCach
     return out;
 }
 
-Status BlobFile::read_pages(const base::File& file, uint64_t first, MutableBytes out,
-                            BlockCache* cache, uint64_t blob) const {
+Status BlobFile::read_pages(AnyFile file, uint64_t first, MutableBytes out, BlockCache* cache,
+                            uint64_t blob) const {
+    if (file.is_far() && !out.empty()) {
+        // One round of requests must bring the pages and their checksums.
+        const uint64_t table = first / kHeadersPerTablePage,
+                       last = (first + out.size() / kBlobPageBytes - 1) / kHeadersPerTablePage;
+        const bool is_kept = cache != nullptr && table == last && cache->find({blob, table, 0});
+        if (!is_kept)
+            file.begin_reading(layout_.table_page_offset(table),
+                               (last - table + 1) * kBlobPageBytes);
+        GRAPE_TRY(file.read_at(BlobLayout::page_offset(first), out));
+    }
     uint64_t page = first;
     while (!out.empty()) {
         const uint64_t table_page = page / kHeadersPerTablePage;
@@ -191,7 +223,7 @@ Status BlobFile::read_pages(const base::File& file, uint64_t first, MutableBytes
         const Bytes table(kept.get(), key_ ? kBlobPageBytes : 0);
         const auto pages = static_cast<size_t>((table_page + 1) * kHeadersPerTablePage - page);
         MutableBytes part = out.first(std::min(out.size(), pages * kBlobPageBytes));
-        GRAPE_TRY(file.read_at(BlobLayout::page_offset(page), part));
+        if (!file.is_far()) GRAPE_TRY(file.read_at(BlobLayout::page_offset(page), part));
         out = out.subspan(part.size());
         for (; !part.empty(); part = part.subspan(kBlobPageBytes), ++page) {
             const auto slot = static_cast<size_t>(page % kHeadersPerTablePage);
@@ -208,7 +240,7 @@ Status BlobFile::read_pages(const base::File& file, uint64_t first, MutableBytes
     return {};
 }
 
-Status BlobFile::read_all(const base::File& file) const {
+Status BlobFile::read_all(AnyFile file) const {
     const auto pages_max =
         static_cast<size_t>(std::min<uint64_t>(layout_.page_count, kHeadersPerTablePage));
     std::vector<uint8_t> buffer(pages_max * kBlobPageBytes);
@@ -224,11 +256,19 @@ Result<OpenedBlobFile> open_blob_file(const BlobDirectory& directory, const Blob
                                       BlobKind kind) {
     const BlobName name{directory.options.database_id, identity.file_number, kind};
     const base::Path path = directory.path_of(identity.file_number, kind);
+    std::shared_ptr<const FarFile> far = directory.find_far(identity.file_number);
     Result<base::File> file =
-        base::File::open(path, base::File::Mode::read, directory.options.faults);
+        far ? base::File()
+            : base::File::open(path, base::File::Mode::read, directory.options.faults);
     if (!file.ok()) {
         if (file.status().code() != base::Code::not_found) return file.status();
-        return Status::make_corrupt(path, ": the file is missing");
+        far = directory.find_far(identity.file_number);  // it may have just left
+        if (far == nullptr) return Status::make_corrupt(path, ": the file is missing");
+    }
+    if (far != nullptr) {
+        GRAPE_ASSIGN(BlobFile checked,
+                     BlobFile::check(*far, name, identity, directory.options.keys.get()));
+        return OpenedBlobFile{{}, std::move(checked), std::move(far)};
     }
     GRAPE_ASSIGN(BlobFile checked,
                  BlobFile::check(*file, name, identity, directory.options.keys.get()));
@@ -238,7 +278,7 @@ Result<OpenedBlobFile> open_blob_file(const BlobDirectory& directory, const Blob
 Status verify_blob_file(const BlobDirectory& directory, const BlobIdentity& identity,
                         BlobKind kind) {
     GRAPE_ASSIGN(const OpenedBlobFile opened, open_blob_file(directory, identity, kind));
-    return opened.file.read_all(opened.descriptor);
+    return opened.file.read_all(opened.far ? AnyFile(*opened.far) : AnyFile(opened.descriptor));
 }
 
 }  // namespace grape::storage::blobs

@@ -61,7 +61,16 @@ class ColdBlob final : public Blob {
     Placement placement() const override { return Placement::cold; }
     Result<BlobView> read(uint64_t offset, uint64_t size) const override;
     void announce(uint64_t offset, uint64_t size) const override;
-    bool waits_for_disk() const override { return waits_.are_recent(); }
+    bool waits_for_disk() const override { return waits_.are_recent() || is_far(); }
+    bool is_far() const override {
+        const std::shared_ptr<FarFiles>& far = directory_->options.far;
+        return far != nullptr && far->has(file_.name().file_number);
+    }
+    bool will_fetch(uint64_t offset, uint64_t size) const override {
+        if (size == 0 || directory_->cache.announce(key_of(offset, size))) return false;
+        const std::shared_ptr<const FarFile> far = directory_->find_far(file_.name().file_number);
+        return far != nullptr && !far->is_cached(BlobLayout::page_offset(0) + offset, size);
+    }
     Status verify() const override {
         return verify_blob_file(*directory_, file_.identity(), file_.name().kind);
     }
@@ -87,17 +96,21 @@ class ColdBlob final : public Blob {
 Result<BlockCache::Block> ColdBlob::read_block(const BlockCache::Key& key) const {
     BlockCache& cache = directory_->cache;
     if (BlockCache::Block kept = cache.find(key)) return kept;
-    auto descriptor = directory_->descriptors.open(path_);
+    std::shared_ptr<const FarFile> far = directory_->find_far(file_.name().file_number);
+    auto descriptor =
+        far ? std::shared_ptr<const base::File>() : directory_->descriptors.open(path_);
     if (!descriptor.ok()) {
         if (descriptor.status().code() != base::Code::not_found) return descriptor.status();
-        return Status::make_corrupt(file_.path(), ": the file is missing");
+        far = directory_->find_far(file_.name().file_number);  // it may have just left
+        if (far == nullptr) return Status::make_corrupt(file_.path(), ": the file is missing");
     }
+    const AnyFile from = far ? AnyFile(*far) : AnyFile(**descriptor);
     const auto size = static_cast<size_t>(key.pages) * kBlobPageBytes;
     const std::shared_ptr<uint8_t[]> pages(new uint8_t[size]);
     const base::Clock& clock = base::Clock::system();
     const bool is_timed = waits_.wants_time_of(key.first);
     const uint64_t start_us = is_timed ? clock.monotonic_us() : 0;
-    GRAPE_TRY(file_.read_pages(**descriptor, key.first, {pages.get(), size}, &cache, number_));
+    GRAPE_TRY(file_.read_pages(from, key.first, {pages.get(), size}, &cache, number_));
     if (is_timed) waits_.note_read(size, clock.monotonic_us() - start_us);
     cache.offer(key, pages, size);
     return BlockCache::Block(pages);
@@ -117,7 +130,10 @@ Result<BlobView> ColdBlob::read(uint64_t offset, uint64_t size) const {
 
 void ColdBlob::announce(uint64_t offset, uint64_t size) const {
     const bool may_wait = waits_.take_hint();
-    if (size == 0 || directory_->cache.announce(key_of(offset, size)) || !may_wait) return;
+    if (size == 0 || directory_->cache.announce(key_of(offset, size))) return;
+    if (const std::shared_ptr<const FarFile> far = directory_->find_far(file_.name().file_number))
+        return announce_content(*far, file_.layout(), offset, size);
+    if (!may_wait) return;
     const auto descriptor = directory_->descriptors.open(path_);
     if (!descriptor.ok()) return;  // read() reports it
     const uint64_t table_page = offset / kBlobPageBytes / kHeadersPerTablePage;

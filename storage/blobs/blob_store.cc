@@ -20,7 +20,7 @@ class DiskBlobStore final : public BlobStore {
                                                uint32_t collection) override {
         return create_blob_writer(directory_, file_number, kind, collection);
     }
-    bool can_map() const override { return !is_encrypted(); }
+    bool can_map() const override { return !is_encrypted() || far() != nullptr; }
     CacheCounts cache_counts() const override { return directory_->cache.counts(); }
     void clear_cache() override { directory_->cache.clear(); }
     size_t resize_cache(size_t bytes_max) noexcept override {
@@ -28,13 +28,31 @@ class DiskBlobStore final : public BlobStore {
     }
     Result<std::shared_ptr<Blob>> open(const BlobIdentity& identity, BlobKind kind,
                                        Placement placement) override;
-    Status remove(uint64_t file_number) override;
+    Status remove(uint64_t file_number) override {
+        GRAPE_TRY(remove_near(file_number));
+        return far() == nullptr ? Status() : far()->remove(file_number);
+    }
+    Status remove_near(uint64_t file_number) override;
+    void announce(const BlobIdentity& identity, uint64_t offset, uint64_t size,
+                  bool all_checksums) const override {
+        constexpr uint64_t kTableBytesMax = 2u << 20;
+        const std::shared_ptr<const FarFile> file = directory_->find_far(identity.file_number);
+        if (file == nullptr || identity.size_bytes > kBlobContentBytesMax) return;
+        announce_frame(*file, identity.size_bytes);
+        const BlobLayout layout = BlobLayout::of_file(identity.size_bytes);
+        const uint64_t latest = layout.content_bytes - std::min(size, layout.content_bytes);
+        announce_content(*file, layout, std::min(offset, latest), size);
+        const uint64_t table_bytes = layout.table_page_count * kBlobPageBytes;
+        if (all_checksums && table_bytes <= kTableBytesMax)
+            file->begin_reading(layout.table_page_offset(0), table_bytes);
+    }
     Status sync_removals() override {
         return base::sync_directory(directory_->options.directory, directory_->options.faults);
     }
     Result<std::vector<uint64_t>> list() const override;
     Status set_aside(uint64_t file_number) override;
     Result<std::vector<std::string>> unnamed() const override {
+        if (directory_->options.is_archive) return std::vector<std::string>();
         return base::list_directory(unnamed_folder(), directory_->options.faults);
     }
     Result<std::unique_ptr<ScratchMemory>> scratch(size_t size_bytes) override {
@@ -44,6 +62,7 @@ class DiskBlobStore final : public BlobStore {
 
   private:
     bool is_encrypted() const { return directory_->options.keys != nullptr; }
+    FarFiles* far() const { return directory_->options.far.get(); }
     base::Path unnamed_folder() const { return directory_->options.directory / "unnamed"; }
 
     const std::shared_ptr<BlobDirectory> directory_;  // shared with the blobs
@@ -52,6 +71,7 @@ class DiskBlobStore final : public BlobStore {
 Result<std::shared_ptr<Blob>> DiskBlobStore::open(const BlobIdentity& identity, BlobKind kind,
                                                   Placement placement) {
     GRAPE_ASSIGN(OpenedBlobFile opened, open_blob_file(*directory_, identity, kind));
+    if (far() != nullptr) return open_cold_blob(directory_, std::move(opened.file));
     if (placement == Placement::pinned) return open_pinned_blob(directory_, std::move(opened));
     if (placement == Placement::cached && can_map()) {
         auto cached = open_cached_blob(directory_, opened);
@@ -60,7 +80,7 @@ Result<std::shared_ptr<Blob>> DiskBlobStore::open(const BlobIdentity& identity, 
     return open_cold_blob(directory_, std::move(opened.file));
 }
 
-Status DiskBlobStore::remove(uint64_t file_number) {
+Status DiskBlobStore::remove_near(uint64_t file_number) {
     for (const BlobSuffix& each : kBlobSuffixes) {
         const base::Path path = directory_->path_of(file_number, each.kind);
         directory_->descriptors.forget(path.text());
@@ -71,7 +91,8 @@ Status DiskBlobStore::remove(uint64_t file_number) {
 
 Result<std::vector<uint64_t>> DiskBlobStore::list() const {
     const DiskBlobOptions& options = directory_->options;
-    std::vector<uint64_t> numbers;
+    std::vector<uint64_t> numbers = far() == nullptr ? std::vector<uint64_t>() : far()->list();
+    if (options.is_archive) return numbers;
     for (const BlobSuffix& each : kBlobSuffixes) {
         GRAPE_ASSIGN(const auto found,
                      base::list_numbered(options.directory, each.suffix, options.faults));

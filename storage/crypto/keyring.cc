@@ -62,6 +62,29 @@ Result<std::shared_ptr<Keyring>> Keyring::copy(const base::Path& directory,
     return std::shared_ptr<Keyring>(new Keyring(directory, master_, store_key_, std::move(keys)));
 }
 
+Result<std::string> Keyring::seal() const {
+    const Secret secret{std::string(base::as_text(store_key_.bytes()))};
+    const MutexLock lock(file_mutex_);
+    return encode_copy(master_, secret);
+}
+
+Result<std::shared_ptr<Keyring>> Keyring::unseal(std::string_view sealed, const std::string& place,
+                                                 std::string_view user_key) {
+    Secret secret;
+    GRAPE_ASSIGN(const MasterKey master, decode_keys(sealed, place, user_key, secret));
+    if (secret.bytes.size() != kKeyBytes) return Status::make_corrupt(place, ": malformed key");
+    base::ByteReader in(secret.bytes);
+    return std::shared_ptr<Keyring>(new Keyring({}, master, read_key(in), {}));
+}
+
+Status Keyring::remember(uint32_t collection, const Key& stored) {
+    GRAPE_DCHECK(directory_.empty());
+    GRAPE_ASSIGN(std::shared_ptr<const CollectionKey> key, collection_key_of(stored));
+    const MutexLock lock(mutex_);
+    usable_[collection] = std::move(key);
+    return {};
+}
+
 std::shared_ptr<const CollectionKey> Keyring::find(uint32_t collection) const {
     const MutexLock lock(mutex_);
     const auto found = usable_.find(collection);
@@ -130,6 +153,7 @@ Status Keyring::forget(uint32_t collection) {
 }
 
 Status Keyring::verify() const {
+    if (directory_.empty()) return {};
     const MutexLock lock(file_mutex_);
     return verify_keys_file(directory_);
 }

@@ -36,6 +36,14 @@ class Keyring {
     base::Result<std::shared_ptr<Keyring>> copy(const base::Path& directory,
                                                 const std::set<uint32_t>& collections) const;
 
+    // For an archive: only the key of the store, under the master key. A keyring from unseal() has
+    // no file, and gets the keys of collections from remember().
+    base::Result<std::string> seal() const GRAPE_EXCLUDES(file_mutex_);
+    static base::Result<std::shared_ptr<Keyring>> unseal(std::string_view sealed,
+                                                         const std::string& place,
+                                                         std::string_view user_key);
+    base::Status remember(uint32_t collection, const Key& stored) GRAPE_EXCLUDES(mutex_);
+
     const Key& store_key() const { return store_key_; }
     // Returns null if the collection has no key.
     std::shared_ptr<const CollectionKey> find(uint32_t collection) const GRAPE_EXCLUDES(mutex_);

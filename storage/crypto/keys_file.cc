@@ -52,22 +52,6 @@ Result<std::string> read_whole(const base::Path& path) {
     return bytes;
 }
 
-Result<std::string> encode_copy(const MasterKey& master, const Secret& secret) {
-    Secret copy;
-    copy.bytes.reserve(copy_bytes(secret.bytes.size()));
-    copy.bytes += kKeysMagic;
-    base::append_le(copy.bytes, kKeysVersion);
-    base::append_le(copy.bytes, static_cast<uint32_t>(secret.bytes.size()));
-    copy.bytes.append(base::as_text(master.salt)).append(Seal::kBytes, '\0').append(secret.bytes);
-    const base::MutableBytes bytes = base::as_mutable_bytes(copy.bytes);
-    GRAPE_ASSIGN(const Seal seal,
-                 master.key.encrypt(bytes.first(kSealAt), bytes.subspan(kMessageAt)));
-    seal.store(bytes.data() + kSealAt);
-    copy.bytes.resize(copy_bytes(secret.bytes.size()) - sizeof(uint64_t));
-    base::append_le(copy.bytes, base::checksum(copy.bytes));
-    return copy.bytes;
-}
-
 // Overwrites a file that has no hard links left. A remaining link would belong to a copy of the
 // directory, which needs the file.
 Status overwrite(File& file) {
@@ -89,12 +73,33 @@ void keep_permissions(const base::Path& old_path, const File& file) {
 
 }  // namespace
 
+Result<std::string> encode_copy(const MasterKey& master, const Secret& secret) {
+    Secret copy;
+    copy.bytes.reserve(copy_bytes(secret.bytes.size()));
+    copy.bytes += kKeysMagic;
+    base::append_le(copy.bytes, kKeysVersion);
+    base::append_le(copy.bytes, static_cast<uint32_t>(secret.bytes.size()));
+    copy.bytes.append(base::as_text(master.salt)).append(Seal::kBytes, '\0').append(secret.bytes);
+    const base::MutableBytes bytes = base::as_mutable_bytes(copy.bytes);
+    GRAPE_ASSIGN(const Seal seal,
+                 master.key.encrypt(bytes.first(kSealAt), bytes.subspan(kMessageAt)));
+    seal.store(bytes.data() + kSealAt);
+    copy.bytes.resize(copy_bytes(secret.bytes.size()) - sizeof(uint64_t));
+    base::append_le(copy.bytes, base::checksum(copy.bytes));
+    return copy.bytes;
+}
+
 Result<MasterKey> read_keys_file(const base::Path& directory, std::string_view user_key,
                                  Secret& out) {
+    GRAPE_ASSIGN(const std::string bytes, read_whole(directory / "KEYS"));
+    return decode_keys(bytes, directory, user_key, out);
+}
+
+Result<MasterKey> decode_keys(std::string_view bytes, const base::Path& directory,
+                              std::string_view user_key, Secret& out) {
     const base::Path path = directory / "KEYS";
-    GRAPE_ASSIGN(const std::string bytes, read_whole(path));
     std::string_view copy = intact_copy(bytes);
-    if (copy.empty()) copy = intact_copy(std::string_view(bytes).substr(bytes.size() / 2));
+    if (copy.empty()) copy = intact_copy(bytes.substr(bytes.size() / 2));
     if (copy.empty()) return Status::make_corrupt(path, ": both copies of the keys are damaged");
     if (const auto version = base::load_le<uint32_t>(copy.data() + 8); version != kKeysVersion) {
         return Status::make_unsupported(path, ": unsupported format ", version,

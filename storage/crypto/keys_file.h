@@ -20,6 +20,11 @@ struct Secret {
 // Decrypts the first intact copy. Returns Code::key if `user_key` is wrong.
 base::Result<MasterKey> read_keys_file(const base::Path& directory, std::string_view user_key,
                                        Secret& out);
+// The same for bytes from elsewhere. `directory` is only for messages.
+base::Result<MasterKey> decode_keys(std::string_view bytes, const base::Path& directory,
+                                    std::string_view user_key, Secret& out);
+// Returns one of the two copies.
+base::Result<std::string> encode_copy(const MasterKey& master, const Secret& secret);
 // Replaces the file atomically, and then overwrites the old one. Returns Code::unknown_outcome if
 // either file may be there after a crash.
 base::Status write_keys_file(const base::Path& directory, const MasterKey& master,

@@ -110,6 +110,23 @@ Result<std::optional<PayloadEntry>> PayloadFile::find(uint32_t row) const {
     return std::optional(entry);
 }
 
+void PayloadFile::announce_block(uint32_t row, uint64_t bytes_max) const {
+    GRAPE_DCHECK(row >= bounds_.first_row);
+    const auto after = std::ranges::upper_bound(fences_, row, {}, &Fence::row);
+    const uint32_t first = static_cast<uint32_t>(after - fences_.begin() - 1) * kBlockEntries;
+    blob_->announce(entries_at_ + uint64_t{first} * kEntryBytes,
+                    uint64_t{std::min(kBlockEntries, count_ - first)} * kEntryBytes);
+    const uint32_t begin = after[-1].begin,
+                   end = after == fences_.end() ? entries_at_ : after->begin;
+    if (begin < end && end <= entries_at_ && end - begin <= bytes_max)
+        blob_->announce(begin, end - begin);
+}
+
+void PayloadFile::announce_record(uint32_t row) const {
+    const Result<std::optional<PayloadEntry>> entry = find(row);
+    if (entry.ok() && *entry) blob_->announce((*entry)->begin, (*entry)->end - (*entry)->begin);
+}
+
 Result<std::vector<PayloadEntry>> PayloadFile::entries(uint32_t block) const {
     GRAPE_ASSIGN(const BlobView view, read_block(block));
     const uint64_t end_row = block + 1 < blocks() ? fences_[block + 1].row : UINT64_MAX;

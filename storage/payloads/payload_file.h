@@ -61,6 +61,10 @@ class PayloadFile {
     base::Result<std::vector<PayloadEntry>> entries(uint32_t block) const;
     // `entry` must come from this file.
     base::Result<std::string> read(const PayloadEntry& entry) const;
+    // For a far file: hints at the entries around the row, and at their records if these have at
+    // most `bytes_max`. The second function reads the entry, and hints at its record.
+    void announce_block(uint32_t row, uint64_t bytes_max) const;
+    void announce_record(uint32_t row) const;
     // Reads all pages again, and checks the order of the entries.
     base::Status verify() const;
 

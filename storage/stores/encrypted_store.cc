@@ -2,6 +2,7 @@
 
 #include "core/base/nomem.h"
 #include "storage/key_format.h"
+#include "storage/stores/forwarding_store.h"
 
 namespace grape::storage::stores {
 namespace {
@@ -69,53 +70,29 @@ class DecryptingIterator final : public Iterator {
     Status status_;
 };
 
-class EncryptedStore final : public Store {
+class EncryptedStore final : public ForwardingStore {
   public:
-    EncryptedStore(std::unique_ptr<Store> inner, std::shared_ptr<const crypto::Keyring> keys)
-        : keys_(std::move(keys)), inner_(std::move(inner)) {}
+    EncryptedStore(std::unique_ptr<Store> store, std::shared_ptr<const crypto::Keyring> keys)
+        : ForwardingStore(std::move(store)), keys_(std::move(keys)) {}
 
     Result<std::optional<std::string>> get(std::string_view key) const override {
-        GRAPE_ASSIGN(std::optional<std::string> value, inner_->get(key));
+        GRAPE_ASSIGN(std::optional<std::string> value, inner().get(key));
         if (value) GRAPE_TRY(decrypt_value(*keys_, key, *value));
         return value;
     }
     std::unique_ptr<Iterator> iterate(std::string_view prefix) const override {
-        return std::make_unique<DecryptingIterator>(inner_->iterate(prefix), *keys_);
+        return std::make_unique<DecryptingIterator>(inner().iterate(prefix), *keys_);
     }
     std::unique_ptr<Iterator> iterate_remains(std::string_view prefix) const override {
-        return std::make_unique<DecryptingIterator>(inner_->iterate_remains(prefix), *keys_);
+        return std::make_unique<DecryptingIterator>(inner().iterate_remains(prefix), *keys_);
     }
     Status write(const WriteBatch& batch, Sync sync) override {
         WriteBatch encrypted;
         encrypted.adds_data = batch.adds_data;
         encrypted.frees_files = batch.frees_files;
         GRAPE_TRY(base::catch_nomem([&] { return encrypt(batch, encrypted); }));
-        return inner_->write(encrypted, sync);
+        return inner().write(encrypted, sync);
     }
-
-    Result<std::optional<std::string>> last_key(std::string_view prefix) const override {
-        return inner_->last_key(prefix);
-    }
-    Result<uint64_t> estimate_bytes(std::string_view prefix) const override {
-        return inner_->estimate_bytes(prefix);
-    }
-    Status sync() override { return inner_->sync(); }
-    Status settle() override { return inner_->settle(); }
-    Result<std::optional<std::string>> compact(std::string_view first, std::string_view end,
-                                               uint32_t dead_percent) override {
-        return inner_->compact(first, end, dead_percent);
-    }
-    Result<std::vector<uint64_t>> unused_files() override { return inner_->unused_files(); }
-    Status health() const override { return inner_->health(); }
-    Status prepare_for_data() override { return inner_->prepare_for_data(); }
-    Status check_intact(std::string_view prefix) const override {
-        return inner_->check_intact(prefix);
-    }
-    void forget_lost(std::string_view prefix) override { inner_->forget_lost(prefix); }
-    Status verify_files(const std::function<Status(const Status&)>& report) const override {
-        return inner_->verify_files(report);
-    }
-    size_t memory_bytes() const override { return inner_->memory_bytes(); }
 
   private:
     Status encrypt(const WriteBatch& batch, WriteBatch& out) const {
@@ -129,7 +106,6 @@ class EncryptedStore final : public Store {
     }
 
     const std::shared_ptr<const crypto::Keyring> keys_;
-    const std::unique_ptr<Store> inner_;
 };
 
 }  // namespace

@@ -35,8 +35,9 @@ struct Segment {
 
 class LogScanner {
   public:
-    LogScanner(base::File file, const LogName& name, const LogPosition& committed, uint64_t size)
-        : file_(std::move(file)),
+    LogScanner(blobs::AnyFile file, const LogName& name, const LogPosition& committed,
+               uint64_t size)
+        : file_(file),
           name_(name),
           committed_(committed),
           size_(size),
@@ -55,7 +56,7 @@ class LogScanner {
     Status end_damage() const;
     Status deliver(const Segment& segment, const LogScan& scan);
 
-    const base::File file_;
+    const blobs::AnyFile file_;
     const LogName name_;
     const LogPosition committed_;
     const uint64_t size_;  // size of the file
@@ -208,8 +209,13 @@ Status scan_log_file(const base::Path& path, const LogName& name, const LogPosit
         if (file.status().code() != base::Code::not_found) return file.status();
         return scan.damage(LogFrame(), Status::make_corrupt(path, ": the file is missing"));
     }
-    GRAPE_ASSIGN(const uint64_t size, file->size());
-    return LogScanner(std::move(file).value(), name, committed, size).run(scan);
+    return scan_log(*file, name, committed, scan);
+}
+
+Status scan_log(blobs::AnyFile file, const LogName& name, const LogPosition& committed,
+                const LogScan& scan) {
+    GRAPE_ASSIGN(const uint64_t size, file.size());
+    return LogScanner(file, name, committed, size).run(scan);
 }
 
 }  // namespace grape::storage::vlog

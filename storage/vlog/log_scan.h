@@ -7,6 +7,7 @@
 
 #include "core/base/file.h"
 #include "core/base/result.h"
+#include "storage/blobs/far_files.h"
 #include "storage/vector_log.h"
 #include "storage/vlog/log_format.h"
 
@@ -18,5 +19,8 @@ namespace grape::storage::vlog {
 base::Status scan_log_file(const base::Path& path, const LogName& name,
                            const LogPosition& committed, const LogScan& scan,
                            base::FileFaults* faults);
+// The same for an open file.
+base::Status scan_log(blobs::AnyFile file, const LogName& name, const LogPosition& committed,
+                      const LogScan& scan);
 
 }  // namespace grape::storage::vlog

@@ -1,0 +1,280 @@
+#include "storage/archive/format.h"
+
+#include <lz4.h>
+
+#include <array>
+#include <charconv>
+
+#include "core/base/checksum.h"
+#include "core/base/split.h"
+
+namespace grape::storage::archive {
+
+using base::append_varint;
+using base::ByteReader;
+using base::cat;
+using base::Result;
+using base::Status;
+
+namespace {
+
+constexpr std::string_view kHeadMagic = "GRAPEARC";
+constexpr uint32_t kHeadVersion = 1;
+constexpr std::array<std::string_view, 9> kSuffixes = {"",    "vec",  "row",   "fld",    "graph",
+                                                       "pay", "vlog", "table", "changes"};
+constexpr uint64_t kRawBytesMax = 256u << 20, kObjectBytesMax = uint64_t{1} << 49;
+constexpr size_t kChecksumBytes = sizeof(uint64_t), kSizeBytes = sizeof(uint32_t);
+
+std::string hex_of(uint64_t number, size_t digits_min = 1) {
+    std::array<char, 16> digits;
+    const std::string text(digits.data(),
+                           std::to_chars(digits.data(), digits.data() + 16, number, 16).ptr);
+    return std::string(digits_min - std::min(digits_min, text.size()), '0') + text;
+}
+
+// Callers compare the name with the one that the numbers give.
+uint64_t take_hex(char separator, std::string_view& rest) {
+    const std::string_view digits = base::take_until(separator, rest);
+    uint64_t number = 0;
+    std::from_chars(digits.data(), digits.data() + digits.size(), number, 16);
+    return number;
+}
+
+void append_numbers(std::string& out, std::initializer_list<uint64_t> numbers) {
+    for (const uint64_t number : numbers) append_varint(out, number);
+}
+
+void append_object(std::string& out, const Object& object) {
+    append_numbers(out, {object.sequence, object.tag, static_cast<uint64_t>(object.kind),
+                         object.file_number, object.size_bytes});
+}
+
+Object read_object(ByteReader& in) {
+    Object out{in.varint(), in.varint()};
+    const uint64_t kind = in.varint();
+    out.file_number = in.varint();
+    out.size_bytes = in.varint();
+    if (kind == 0 || kind >= kSuffixes.size() || out.size_bytes == 0 ||
+        out.size_bytes > kObjectBytesMax) {
+        in.fail();
+    } else {
+        out.kind = static_cast<Kind>(kind);
+    }
+    return out;
+}
+
+Period read_period(ByteReader& in) {
+    Period out;
+    out.outline = {in.varint(),
+                   in.varint(),
+                   in.varint(),
+                   {in.varint(), in.varint()},
+                   {in.varint(), in.varint()},
+                   in.varint() != 0};
+    out.database_id = in.varint();
+    for (uint64_t left = in.varint(); left != 0 && in.ok(); --left) {
+        const TablePlace table{read_object(in), in.varint(), in.varint()};
+        if (table.object.kind != Kind::table || table.tail_offset > table.index_offset ||
+            table.index_offset >= table.object.size_bytes ||
+            table.object.size_bytes - table.tail_offset > kRawBytesMax)
+            in.fail();
+        out.tables.push_back(table);
+    }
+    for (uint64_t left = in.varint(); left != 0 && in.ok(); --left) {
+        const Change change{read_object(in), {in.varint(), in.varint()}, in.varint()};
+        if (change.object.kind != Kind::changes || change.object.size_bytes > kRawBytesMax)
+            in.fail();
+        out.changes.push_back(change);
+    }
+    return out;
+}
+
+}  // namespace
+
+std::string first_name_of(uint64_t sequence) {
+    return cat(kDataFolder, hex_of(sequence, 16));
+}
+
+std::string Object::name() const {
+    return cat(first_name_of(sequence), '-', hex_of(tag, 16), '.',
+               kSuffixes[static_cast<size_t>(kind)]);
+}
+
+std::optional<Object> Object::of_name(std::string_view name) {
+    std::string_view rest = name;
+    base::take_until('/', rest);
+    Object out{take_hex('-', rest), take_hex('.', rest)};
+    for (size_t kind = 1; kind < kSuffixes.size(); ++kind) {
+        if (rest == kSuffixes[kind]) out.kind = static_cast<Kind>(kind);
+    }
+    return out.name() == name ? std::optional(out) : std::nullopt;
+}
+
+std::string encode_objects(std::span<const Object> objects) {
+    std::string out;
+    for (const Object& each : objects) append_object(out, each);
+    return out;
+}
+
+Result<std::vector<Object>> decode_objects(std::string_view bytes) {
+    std::vector<Object> out;
+    ByteReader in(bytes);
+    while (in.ok() && !in.at_end()) out.push_back(read_object(in));
+    if (!in.ok()) return Status::make_corrupt("archive: malformed list of objects");
+    return out;
+}
+
+std::string Outline::name() const {
+    std::string out = cat(kPeriodFolder, hex_of(first_sequence, 16));
+    for (const uint64_t number : {last_sequence, made_ms, first.commit, first.wall_ms, last.commit,
+                                  last.wall_ms, uint64_t{follows_gap}})
+        out += cat('-', hex_of(number));
+    return out;
+}
+
+std::optional<Outline> Outline::of_name(std::string_view name) {
+    std::string_view rest = name;
+    base::take_until('/', rest);
+    const auto next = [&rest] { return take_hex('-', rest); };
+    const Outline out{next(), next(), next(), {next(), next()}, {next(), next()}, next() != 0};
+    return out.name() == name ? std::optional(out) : std::nullopt;
+}
+
+std::string encode_head(const Head& head) {
+    const Period& period = head.period;
+    const Outline& outline = period.outline;
+    std::string out(kHeadMagic);
+    base::append_le(out, kHeadVersion);
+    append_numbers(
+        out, {outline.first_sequence, outline.last_sequence, outline.made_ms, outline.first.commit,
+              outline.first.wall_ms, outline.last.commit, outline.last.wall_ms,
+              uint64_t{outline.follows_gap}, period.database_id, period.tables.size()});
+    for (const TablePlace& table : period.tables) {
+        append_object(out, table.object);
+        append_numbers(out, {table.tail_offset, table.index_offset});
+    }
+    append_varint(out, period.changes.size());
+    for (const Change& change : period.changes) {
+        append_object(out, change.object);
+        append_numbers(out, {change.last.commit, change.last.wall_ms, change.raw_bytes});
+    }
+    append_numbers(out, {head.oldest_sequence, head.session, head.batch, uint64_t{head.needs_state},
+                         head.key_check, head.sealed_key.size()});
+    out += head.sealed_key;
+    base::append_le(out, base::checksum(out));
+    return out;
+}
+
+Result<Head> decode_head(std::string_view bytes) {
+    const std::string_view body = bytes.substr(0, std::max(bytes.size(), kChecksumBytes) - 8);
+    ByteReader in(body);
+    if (in.bytes(kHeadMagic.size()) != kHeadMagic ||
+        base::checksum(body) != base::load_le<uint64_t>(&bytes[body.size()]))
+        return Status::make_corrupt("the object is damaged, or does not belong to an archive");
+    if (const auto version = in.le<uint32_t>(); version != kHeadVersion) {
+        return Status::make_unsupported("unsupported format ", version,
+                                        " (this library reads format ", kHeadVersion, ")");
+    }
+    Head out{read_period(in),
+             in.varint(),
+             in.varint(),
+             in.varint(),
+             in.varint() != 0,
+             in.varint(),
+             std::string(in.bytes(in.varint()))};
+    if (!in.done()) return Status::make_corrupt("the object is malformed");
+    return out;
+}
+
+Result<BlockCodec> BlockCodec::of(const Object& object, const crypto::Key* store_key) {
+    BlockCodec out;
+    out.name_ = object.name();
+    out.seed_ = base::checksum(out.name_);
+    if (store_key != nullptr) {
+        GRAPE_ASSIGN(out.key_, store_key->derive("archive", {object.sequence, object.tag}));
+    }
+    return out;
+}
+
+Result<std::string> BlockCodec::encode(std::string_view raw, uint64_t offset) const {
+    if (raw.size() > kRawBytesMax) return Status::make_limit(name_, ": a block is too large");
+    std::string out;
+    out.reserve(kSizeBytes + raw.size() + crypto::Seal::kBytes + kChecksumBytes);
+    base::append_le(out, static_cast<uint32_t>(raw.size()));
+    out.resize(kSizeBytes + raw.size());
+    const auto size = static_cast<int>(raw.size());
+    const int packed =
+        size < 2 ? 0 : LZ4_compress_default(raw.data(), &out[kSizeBytes], size, size - 1);
+    if (packed > 0) {
+        out.resize(kSizeBytes + static_cast<size_t>(packed));
+    } else {
+        out.replace(kSizeBytes, raw.size(), raw);
+    }
+    if (key_) {
+        GRAPE_ASSIGN(const crypto::Seal seal,
+                     key_->encrypt(base::as_bytes(cat(offset)), base::as_mutable_bytes(out)));
+        out.append(base::as_text(seal.nonce)).append(base::as_text(seal.tag));
+    }
+    base::append_le(out, base::checksum(out, seed_ + offset));
+    return out;
+}
+
+Result<std::string> BlockCodec::decode(std::string_view stored, uint64_t offset) const {
+    const auto damaged = [&] {
+        return Status::make_corrupt(name_, ": the block at offset ", offset, " is damaged");
+    };
+    if (stored.size() < kSizeBytes + (key_ ? crypto::Seal::kBytes : 0) + kChecksumBytes)
+        return damaged();
+    std::string_view body = stored.substr(0, stored.size() - kChecksumBytes);
+    if (base::checksum(body, seed_ + offset) != base::load_le<uint64_t>(&stored[body.size()]))
+        return damaged();
+    std::string decrypted;
+    if (key_) {
+        decrypted = body.substr(0, body.size() - crypto::Seal::kBytes);
+        const Status opened =
+            key_->decrypt(base::as_bytes(cat(offset)), base::as_mutable_bytes(decrypted),
+                          crypto::Seal::load(&base::as_bytes(body)[decrypted.size()]));
+        if (!opened.ok()) return opened.with_context(name_);
+        body = decrypted;
+    }
+    const auto size = base::load_le<uint32_t>(body.data());
+    body.remove_prefix(kSizeBytes);
+    if (size == body.size()) return std::string(body);
+    constexpr uint64_t kRatioMax = 255;  // of LZ4
+    if (size < body.size() || size > std::min(kRawBytesMax, kRatioMax * body.size()))
+        return damaged();
+    std::string raw(size, '\0');
+    if (LZ4_decompress_safe(body.data(), raw.data(), static_cast<int>(body.size()),
+                            static_cast<int>(size)) != static_cast<int>(size))
+        return damaged();
+    return raw;
+}
+
+Status decode_entries(std::string_view bytes, std::vector<Entry>& out) {
+    constexpr uint8_t kPut = 1, kRemove = 2;
+    ByteReader in(bytes);
+    while (in.ok() && !in.at_end()) {
+        const auto kind = in.le<uint8_t>();
+        Entry entry{in.bytes(in.varint()), std::nullopt};
+        if (kind == kPut) entry.value = in.bytes(in.varint());
+        if (kind != kPut && kind != kRemove) in.fail();
+        out.push_back(entry);
+    }
+    return in.ok() ? Status() : Status::make_corrupt("archive: malformed entries");
+}
+
+void append_batch(std::string& out, const Batch& batch) {
+    append_numbers(out, {batch.moment.commit, batch.moment.wall_ms, batch.entries.size()});
+    out += batch.entries;
+}
+
+Result<std::vector<Batch>> decode_batches(std::string_view bytes) {
+    std::vector<Batch> out;
+    ByteReader in(bytes);
+    while (in.ok() && !in.at_end())
+        out.push_back({{in.varint(), in.varint()}, in.bytes(in.varint())});
+    if (!in.ok()) return Status::make_corrupt("archive: malformed batches");
+    return out;
+}
+
+}  // namespace grape::storage::archive
