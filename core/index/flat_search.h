@@ -23,6 +23,7 @@ struct FlatQuery {
     TopK* top = nullptr;
     RowTest* test = nullptr;  // null: all rows match
     StopToken stop = {};
+    bool has_far_vectors = false;  // each step that reads vectors may wait for an archive
 };
 
 struct FlatShape {

@@ -170,7 +170,11 @@ base::Status Search::search_unindexed(const FlatQuery& query) {
         // The filter also counts the rows that lack this vector.
         if (share == 0 && query.test == query_.filter && query_.filter->is_exact())
             share = static_cast<double>(query_.filter->count_max()) / source_.rows.high();
-        GRAPE_TRY(list::search_partitions(*indexes_.partitions, query, places_in(source_, true),
+        FlatQuery own = query;
+        const auto is_far = [](const SegmentView& each) { return each.data->is_far(); };
+        own.has_far_vectors = indexes_.partitions->parts().front().file->is_cold() &&
+                              std::ranges::any_of(indexes_.segments, is_far);
+        GRAPE_TRY(list::search_partitions(*indexes_.partitions, own, places_in(source_, true),
                                           wish_.reach_recall, wanted(), share));
     }
     const auto& codes = source_.vectors.parts().codes;

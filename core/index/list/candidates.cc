@@ -9,6 +9,14 @@ namespace grape::index::list {
 
 using base::Status;
 
+namespace {
+
+constexpr auto order_of = [](const Estimate& each) {
+    return uint64_t{ordered_bits(each.likely)} << 32 | each.item;
+};
+
+}  // namespace
+
 base::Result<std::vector<float>> values_of(const Space& space, const FindPlace& find, uint32_t row,
                                            size_t number) {
     GRAPE_ASSIGN(const Place place, find({.item = row}));
@@ -48,17 +56,69 @@ base::Result<double> Candidates::add(const CodeList& list, uint32_t number,
         pending_.erase(std::remove_if(pending_.begin() + before, pending_.end(), fails),
                        pending_.end());
     }
-    if (pending_.size() > kPendingMax) GRAPE_TRY(improve());
+    if (defers_ || pending_.size() > kPendingMax) GRAPE_TRY(improve());
     if (pending_.size() > kPendingMax / 2) GRAPE_TRY(finish());
     return centre;
+}
+
+// The best entries were chosen for their low estimates, so a guess adds a part of the error.
+Status Candidates::guess() {
+    constexpr float kCaution = 0.25F;
+    const auto guess_of = [](const Estimate& each) {
+        return each.likely + kCaution * (each.likely - each.least);
+    };
+    std::span<Estimate> fresh = std::span(pending_).subspan(guessed_entries_);
+    fresh = fresh.first(move_to_front(
+        fresh, [&, most = bound()](const Estimate& each) { return guess_of(each) < most; }));
+    std::ranges::make_heap(fresh, std::greater(), guess_of);
+    for (; !fresh.empty() && guess_of(fresh.front()) < bound();
+         fresh = fresh.first(fresh.size() - 1)) {
+        std::ranges::pop_heap(fresh, std::greater(), guess_of);
+        GRAPE_ASSIGN(const Place place, find_(fresh.back()));
+        if (place.data == nullptr) continue;
+        if (query_.test != nullptr) {
+            if (!query_.test->may_match(place.row)) continue;
+            GRAPE_ASSIGN(const bool matches, query_.test->matches(place.row));
+            if (!matches) continue;
+        }
+        if (!guesses_.empty() && guesses_.size() == query_.top->wanted()) {
+            std::ranges::pop_heap(guesses_, {}, guess_of);
+            guesses_.pop_back();
+        }
+        guesses_.push_back(fresh.back());
+        std::ranges::push_heap(guesses_, {}, guess_of);
+        if (guesses_.size() == query_.top->wanted()) guessed_ = guess_of(guesses_.front());
+    }
+    std::erase_if(pending_, [most = bound()](const Estimate& each) { return each.least > most; });
+    guessed_entries_ = pending_.size();
+    return {};
+}
+
+Status Candidates::finish() {
+    reads_ahead_ = std::exchange(defers_, false);
+    guesses_.clear();
+    guessed_ = HUGE_VAL;
+    Status scored = score_until(&Estimate::least);
+    reads_ahead_ = false;
+    return scored;
+}
+
+// Only a miss pays for this.
+Status Candidates::announce(std::span<const Estimate> due) {
+    constexpr size_t kSpare = 64;
+    std::vector<Estimate> all(due.begin(), due.end());
+    const size_t count = std::min(all.size(), kSpare + 4 * query_.top->wanted());
+    move_lowest_to_front(std::span(all), count, order_of);
+    for (const Estimate& entry : std::span(all).first(count)) {
+        GRAPE_ASSIGN(const Place place, find_(entry));
+        if (place.data != nullptr) place.data->announce(place.position);
+    }
+    return {};
 }
 
 // Steps grow, because a filter may reject most candidates.
 Status Candidates::score_until(float Estimate::*value) {
     constexpr size_t kStepMin = 12;
-    const auto key_of = [](const Estimate& each) {
-        return uint64_t{ordered_bits(each.likely)} << 32 | each.item;
-    };
     std::span<Estimate> left = pending_;
     // First those that are due. The bound only falls, so no other one becomes due.
     std::span<Estimate> due = left.first(move_to_front(
@@ -67,8 +127,8 @@ Status Candidates::score_until(float Estimate::*value) {
          step += step / 4) {
         const size_t size =
             std::min(std::max(step, query_.top->wanted() - query_.top->size()), due.size());
-        move_lowest_to_front(due, size, key_of);
-        GRAPE_TRY(score(due.first(size)));
+        move_lowest_to_front(due, size, order_of);
+        GRAPE_TRY(score(due, size));
         left = left.subspan(size);
         due = due.subspan(size);
         due = due.first(move_to_front(
@@ -84,7 +144,8 @@ Status Candidates::score_until(float Estimate::*value) {
     return {};
 }
 
-Status Candidates::score(std::span<const Estimate> entries) {
+Status Candidates::score(std::span<const Estimate> due, size_t count) {
+    const std::span<const Estimate> entries = due.first(count);
     const FlatShape& shape = space_.shape();
     constexpr size_t kAtOnce = 16;
     places_.clear();
@@ -92,13 +153,20 @@ Status Candidates::score(std::span<const Estimate> entries) {
     if (items_ != Items::others) {
         for (const Estimate& entry : entries) query_.top->order().prefetch(entry.item);
     }
+    bool has_announced = false;
     for (const Estimate& entry : entries) {
         GRAPE_ASSIGN(const Place place, find_(entry));
         if (place.data == nullptr) continue;
         if (query_.test != nullptr && !query_.test->may_match(place.row)) continue;
         places_.emplace_back(place, &entry);
         vectors_.push_back(place.data->peek(place.position));
-        if (vectors_.back() == nullptr) place.data->announce(place.position);
+        if (vectors_.back() != nullptr) continue;
+        if (!reads_ahead_) {
+            place.data->announce(place.position);
+        } else if (!has_announced && place.data->will_fetch(place.position)) {
+            has_announced = true;
+            GRAPE_TRY(announce(due));
+        }
     }
     const vector::ScoreBlock kernel = vector::score_block(shape.datatype, shape.distance);
     VectorBlock block;

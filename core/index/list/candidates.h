@@ -4,6 +4,7 @@
 // Not thread-safe: belongs to one search.
 #pragma once
 
+#include <cmath>
 #include <functional>
 
 #include "core/index/list/list_scanner.h"
@@ -34,20 +35,27 @@ class Candidates {
 
     ListScanner& scanner() { return scanner_; }
     // The highest value that a result can have.
-    double bound() const { return scanner_.value_of(query_.top->bound()); }
+    double bound() const { return std::min(scanner_.value_of(query_.top->bound()), guessed_); }
+    // Lets estimates stand in for exact scores until finish(), which reads all vectors together.
+    void defer() { defers_ = true; }
     // Returns the value of the list's centre.
     base::Result<double> add(const CodeList& list, uint32_t number,
                              ListScanner::Frame* frame = nullptr);
     // Scores the candidates that are likely to be results.
-    base::Status improve() { return score_until(&Estimate::likely); }
+    base::Status improve() { return defers_ ? guess() : score_until(&Estimate::likely); }
     // Scores all candidates that may be results.
-    base::Status finish() { return score_until(&Estimate::least); }
+    base::Status finish();
     // The entries whose exact scores were better than the bound of the heap.
     std::span<const Estimate> hits() const { return hits_; }
+    // While scores are deferred: the entries that will probably be the results.
+    std::span<const Estimate> guesses() const { return guesses_; }
 
   private:
+    base::Status guess();
+    base::Status announce(std::span<const Estimate> due);
     base::Status score_until(float Estimate::*value);
-    base::Status score(std::span<const Estimate> entries);
+    // Scores the first `count`.
+    base::Status score(std::span<const Estimate> due, size_t count);
 
     const Space& space_;
     const FlatQuery query_;
@@ -58,6 +66,10 @@ class Candidates {
     std::vector<Estimate> pending_, hits_;
     std::vector<std::pair<Place, const Estimate*>> places_;
     std::vector<const uint8_t*> vectors_;  // of these places; null unless they are in memory
+    bool defers_ = false, reads_ahead_ = false;
+    std::vector<Estimate> guesses_;  // a heap
+    double guessed_ = HUGE_VAL;      // the value of the worst of them, once they are enough
+    size_t guessed_entries_ = 0;     // the first of `pending_`
 };
 
 }  // namespace grape::index::list

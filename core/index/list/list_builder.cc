@@ -100,15 +100,48 @@ Result<Centres> ListBuilder::cluster(const field::RowBitset& rows, uint64_t widt
 // A multi-vector gives several of its vectors.
 Result<Centres> ListBuilder::train(std::span<const uint32_t> sample, uint32_t cells, uint64_t width,
                                    uint32_t groups_max) {
-    const uint64_t size = std::min(uint64_t{cells} * kSamplePerCentre, sample.size() * width);
-    const auto point = [&](uint32_t index, Point& out) -> Status {
-        const uint32_t row = sample[static_cast<size_t>(uint64_t{index} * sample.size() / size)];
-        GRAPE_ASSIGN(const Place place, find_({.item = row}));
+    constexpr uint64_t kFewestPerCentre = 16, kAnnounced = 64;
+    const size_t row_bytes = space_.row_bytes();
+    bool is_far = false;
+    for (size_t i = 0; i < sample.size() && !is_far; i += sample.size() / 64 + 1) {
+        GRAPE_ASSIGN(const Place place, find_({.item = sample[i]}));
+        is_far = place.data != nullptr && place.data->is_far();
+    }
+    uint64_t size = std::min(uint64_t{cells} * kSamplePerCentre, sample.size() * width);
+    // Training reads each point several times, and in no order. So far ones must fit into memory.
+    if (const uint64_t fitting = options_.memory_bytes / 2 / row_bytes + 1;
+        is_far && size > fitting) {
+        size = fitting;
+        cells = static_cast<uint32_t>(std::min<uint64_t>(cells, size / kFewestPerCentre + 1));
+    }
+    const auto place_of = [&](uint64_t index) {
+        return find_({.item = sample[static_cast<size_t>(index * sample.size() / size)]});
+    };
+    const auto with_vector = [&](uint64_t index, const auto& use) -> Status {
+        GRAPE_ASSIGN(const Place place, place_of(index));
         GRAPE_ASSIGN(const VectorBlock block, read({&place, 1}));
         const base::Bytes stored = block.at(block.first);
-        const uint64_t token =
-            (uint64_t{index} * 0x9E3779B1u >> 16) % (stored.size() / space_.row_bytes());
-        space_.point_of_stored(&stored[static_cast<size_t>(token) * space_.row_bytes()], out);
+        const uint64_t token = (index * 0x9E3779B1u >> 16) % (stored.size() / row_bytes);
+        use(&stored[static_cast<size_t>(token) * row_bytes]);
+        return {};
+    };
+    std::vector<uint8_t> kept;
+    kept.reserve(is_far ? static_cast<size_t>(size) * row_bytes : 0);
+    for (uint64_t index = 0; is_far && index < size; ++index) {
+        if (options_.stop()) return Status::make_cancelled("lists: stopped");
+        for (uint64_t i = index; index % kAnnounced == 0 && i < std::min(size, index + kAnnounced);
+             ++i) {
+            GRAPE_ASSIGN(const Place place, place_of(i));
+            if (place.data != nullptr) place.data->announce(place.position);
+        }
+        GRAPE_TRY(with_vector(index, [&](const uint8_t* stored) {
+            kept.insert(kept.end(), stored, stored + row_bytes);
+        }));
+    }
+    const auto point = [&](uint32_t index, Point& out) -> Status {
+        const auto use = [&](const uint8_t* stored) { space_.point_of_stored(stored, out); };
+        if (!is_far) return with_vector(index, use);
+        use(&kept[index * row_bytes]);
         return {};
     };
     return find_centres(space_, cells, static_cast<uint32_t>(size), point, workers(), options_.stop,

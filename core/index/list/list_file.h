@@ -147,6 +147,9 @@ class ListFile {
     std::span<const CodeList> centres() const { return centres_; }  // by group
     base::Result<CodeList> read(uint32_t partition, Held& held) const;
     void announce(uint32_t partition) const;
+    bool will_fetch(uint32_t partition) const {
+        return blob_->will_fetch(offsets_[partition], layout().list_bytes(size_of(partition)));
+    }
     // Empty unless they are in memory. Only for prefetching.
     base::Bytes bytes_of(uint32_t partition) const;
     base::Result<Centres> read_all_centres() const;

@@ -21,19 +21,20 @@ struct Needs {
     std::vector<float> reaches, ranks;
 };
 
-// A query, which leaves out the rows that it was made from.
+// A query, which leaves out the rows that it was made from. With far vectors, the exact scores of
+// all probes would take tens of thousands of requests, so the best estimates count as results.
 class Probe {
   public:
     Probe(const ListFile& index, const FindPlace& find, QueryKind kind,
-          std::span<const float> values, std::array<uint32_t, 2> own)
+          std::span<const float> values, std::array<uint32_t, 2> own, bool is_far)
         : kind_(kind),
           query_(encoded(index.space().shape(), values)),
           walk_(
-              index, {query_.data(), &top_},
+              index, {query_.data(), &top_, nullptr, {}, is_far},
               [&find, own](const Estimate& entry) -> Result<Place> {
                   return entry.item == own[0] || entry.item == own[1] ? Place() : find(entry);
               },
-              kDeviations) {}
+              is_far ? deviations_for(kDefaultRecall, 10) : kDeviations) {}
 
     // Gives the pass over all partitions a good bound.
     Status start() {
@@ -54,20 +55,24 @@ class Probe {
     }
     // Appends what each true result needs.
     Status finish(std::array<Needs, kKinds>& all) {
-        GRAPE_TRY(walk_.candidates().finish());
+        const std::span<const Estimate> guesses = walk_.candidates().guesses();
+        std::vector<Estimate> results(guesses.begin(), guesses.end());
+        if (results.empty()) GRAPE_TRY(walk_.candidates().finish());
         const double bound = walk_.candidates().bound();
         const std::vector<float> values = walk_.estimate_centres();
         const std::vector<PartitionWalk::Near> order = numbered(walk_.keys_of(values));
         const std::span<const Estimate> hits = walk_.candidates().hits();
         for (const Candidate& result : top_.take()) {
             const auto hit = std::ranges::find(hits, result.row, &Estimate::item);
-            if (hit == hits.end()) continue;  // as near as the last result
-            const PartitionWalk::Near own(values[hit->list], hit->list);
+            if (hit != hits.end()) results.push_back(*hit);  // or else as near as the last result
+        }
+        for (const Estimate& hit : results) {
+            const PartitionWalk::Near own(values[hit.list], hit.list);
             Needs& needs = all[static_cast<size_t>(kind_)];
             needs.reaches.push_back(
                 static_cast<float>(std::clamp(walk_.reach_of(own, bound), 0.0, 1e30)));
             needs.ranks.push_back(static_cast<float>(std::ranges::count_if(
-                order, [&](const auto& each) { return each <= order[hit->list]; })));
+                order, [&](const auto& each) { return each <= order[hit.list]; })));
         }
         return {};
     }
@@ -109,6 +114,15 @@ Result<ReachCurve> measure_reach(const ListFile& index, const FindPlace& find,
                                  std::span<const uint32_t> new_rows,
                                  const std::function<bool()>& stop) {
     const FlatShape& shape = index.space().shape();
+    bool is_far = false;
+    for (const std::span<const uint32_t> rows : {any_rows, new_rows}) {
+        for (const uint32_t row : rows) {
+            GRAPE_ASSIGN(const Place place, find({.item = row}));
+            if (place.data == nullptr || !place.data->is_far()) continue;
+            place.data->announce(place.position);
+            is_far = true;
+        }
+    }
     std::deque<Probe> probes;
     const auto add = [&](QueryKind kind, uint32_t row, uint32_t second) -> Status {
         GRAPE_ASSIGN(std::vector<float> values, values_of(index.space(), find, row));
@@ -118,7 +132,8 @@ Result<ReachCurve> measure_reach(const ListFile& index, const FindPlace& find,
         }
         // Such queries are exact, and would need a score of each vector.
         if (std::ranges::count(values, 0.0F) == std::ssize(values)) return {};
-        return probes.emplace_back(index, find, kind, values, std::array{row, second}).start();
+        return probes.emplace_back(index, find, kind, values, std::array{row, second}, is_far)
+            .start();
     };
     for (size_t i = 0; i < any_rows.size(); ++i) {
         GRAPE_TRY(add(QueryKind::any, any_rows[i], any_rows[i]));

@@ -33,6 +33,12 @@ double share_of_ranks(float recall) {
     return (1.0 - kMeasuredMin) / (1.0 - std::clamp(recall, kRecallMin, kMeasuredMin));
 }
 
+// Most searches end within a quarter of the ranks that the curve allows.
+double ranks_ahead(const ReachCurve& curve, size_t step, double more_ranks, size_t rank) {
+    if (step == curve.ranks.size()) return kEndless;
+    return std::max(more_ranks * curve.ranks[step] / 4, 2.5 * static_cast<double>(rank));
+}
+
 // Estimates of centres are floats, so the limit allows for their rounding.
 double value_after(double start, double reach, double bound) {
     if (reach == kEndless) return kEndless;
@@ -63,7 +69,9 @@ PartitionWalk::PartitionWalk(const ListFile& index, const FlatQuery& query, Find
       test_(query.test),
       candidates_(index.space(), query, Candidates::Items::untested_rows, std::move(find),
                   deviations),
-      nearest_(kEndless) {}
+      nearest_(kEndless) {
+    if (query.has_far_vectors) candidates_.defer();
+}
 
 std::vector<float> PartitionWalk::estimate_centres() {
     std::vector<float> values;
@@ -85,6 +93,19 @@ void PartitionWalk::sort_nearest(std::span<Near> all, std::span<const float> key
     };
     move_lowest_to_front(all, count, key_of);
     std::ranges::sort(all.first(std::min(count, all.size())), {}, key_of);
+}
+
+void PartitionWalk::read_ahead(std::span<const Near> round, std::span<const float> keys,
+                               double ranks) const {
+    constexpr uint64_t kBytesMax = 12u << 20;
+    const auto will_fetch = [this](const Near& each) { return index_.will_fetch(each.second); };
+    if (!std::ranges::any_of(round, will_fetch)) return;
+    const uint64_t fitting = kBytesMax * index_.partitions() / index_.blob().content_bytes();
+    const auto count = static_cast<size_t>(
+        std::min(ranks, static_cast<double>(std::min<uint64_t>(fitting, keys.size()))));
+    std::vector<Near> all = centres_if(keys, keys, [](float) { return true; });
+    sort_nearest(all, keys, count);
+    for (const Near& each : std::span(all).first(count)) index_.announce(each.second);
 }
 
 Status PartitionWalk::scan_round(std::span<const Near> round) {
@@ -178,8 +199,8 @@ Status search_partitions(const ListFile& index, const FlatQuery& query, const Fi
         index.is_cold() ? kFirstRound : std::min<uint64_t>(results / 16 + 1, kFirstRound));
     while (!left.empty() || taken != HUGE_VALF) {
         // If most results come from elsewhere, misses matter less.
-        const bool matters = walk.candidates().hits().size() * 4 > results ||
-                             query.test != nullptr || rank <= kFirstRound;
+        const size_t found = walk.candidates().hits().size() + walk.candidates().guesses().size();
+        const bool matters = found * 4 > results || query.test != nullptr || rank <= kFirstRound;
         const size_t now = matters ? step : step - std::min<size_t>(step, 2);
         const bool takes_all = rank == 1 || step == steps;
         const double bound = walk.candidates().bound();
@@ -212,6 +233,8 @@ Status search_partitions(const ListFile& index, const FlatQuery& query, const Fi
                 round.push_back(left[0]);
             ++rank;
         }
+        if (query.has_far_vectors)
+            walk.read_ahead(round, keys, ranks_ahead(curve, step, more_ranks, rank));
         if (!round.empty()) GRAPE_TRY(walk.scan_round(round));
         round_max = std::min(std::max(2 * round_max, kFirstRound), kRoundMax);
     }
