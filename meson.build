@@ -70,6 +70,10 @@ has_encryption = get_option('encryption').disable_auto_if(system in ['ios', 'ems
 if not has_encryption
   add_project_arguments('-DGRAPE_WITHOUT_ENCRYPTION', language: 'cpp')
 endif
+has_archives = get_option('archives').disable_auto_if(is_edge or system == 'emscripten').allowed()
+if not has_archives
+  add_project_arguments('-DGRAPE_WITHOUT_ARCHIVES', language: 'cpp')
+endif
 if get_option('python') and not has_command
   error('the Python package contains the command grape, so -Dpython=true excludes -Dcommand=disabled')
 endif

@@ -20,6 +20,7 @@ core_units = {
   'engine_read': {'sources': engine_read_sources, 'args': version_args},
   'engine_write': {'sources': engine_write_sources},
   'engine_upkeep': {'sources': engine_upkeep_sources},
+  'engine_archive': {'sources': engine_archive_sources, 'args': cold_args},
 }
 foreach name, parts : core_units
   core_libs += static_library('grape_' + name, parts['sources'],

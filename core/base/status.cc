@@ -103,7 +103,8 @@ std::string_view reason_name(Reason reason) {
                                            "key_required",
                                            "not_writable",
                                            "no_space",
-                                           "no_descriptors"};
+                                           "no_descriptors",
+                                           "archive_required"};
     static_assert(std::size(kNames) == static_cast<size_t>(kLastReason) + 1);
     return kNames[reason <= kLastReason ? static_cast<size_t>(reason) : 0];
 }

@@ -74,9 +74,10 @@ enum class Reason : uint8_t {
     key_required,
     not_writable,
     no_space,
-    no_descriptors
+    no_descriptors,
+    archive_required
 };
-inline constexpr Reason kLastReason = Reason::no_descriptors;
+inline constexpr Reason kLastReason = Reason::archive_required;
 // Returns "" for Reason::none and unknown values. The text ends with a zero byte.
 std::string_view reason_name(Reason reason);
 

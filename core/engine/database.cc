@@ -1,115 +1,144 @@
 #include "core/engine/database.h"
 
+#include "core/engine/archive_handle.h"
 #include "core/engine/database_impl.h"
 
 namespace grape::engine {
 
-Database::Database(std::unique_ptr<DatabaseImpl> impl) : impl_(std::move(impl)) {}
+bool names_archive(std::string_view path) {
+    return archive::names_archive(path);
+}
+
+base::Result<std::string> describe_archive(const std::string& address, const std::string& key,
+                                           bool verifies) {
+    if (!archive::kHasArchives) return archive::lacks_archives();
+    return archive::describe(address, key, verifies);
+}
+
+Database::Database() = default;
 
 Database::~Database() {
+    if (impl_ == nullptr && archive_ == nullptr) return;
     // A forked child process has no copy of the database's threads and may never get its locks. So
     // leak the DatabaseImpl instead of destroying it.
-    if (impl_->forked()) {
+    if (impl_ != nullptr ? impl_->forked() : archive_->forked()) {
         static_cast<void>(impl_.release());
+        static_cast<void>(archive_.release());
         return;
     }
-    static_cast<void>(impl_->close());
+    static_cast<void>(close());
 }
 
 base::Result<std::unique_ptr<Database>> Database::open(const OpenOptions& options) {
-    GRAPE_ASSIGN(std::unique_ptr<DatabaseImpl> impl, DatabaseImpl::open(options));
-    return std::unique_ptr<Database>(new Database(std::move(impl)));
+    std::unique_ptr<Database> database(new Database());
+    if (!names_archive(options.path.text())) {
+        GRAPE_ASSIGN(database->impl_, DatabaseImpl::open(options));
+    } else if (archive::kHasArchives) {
+        GRAPE_ASSIGN(database->archive_, ArchiveHandle::open(options));
+    } else {
+        return archive::lacks_archives();
+    }
+    return database;
+}
+
+std::shared_ptr<DatabaseImpl> Database::impl(uint64_t transaction) const {
+    if (archive::kHasArchives && impl_ == nullptr) return archive_->current(transaction);
+    return {std::shared_ptr<void>(), impl_.get()};
 }
 
 base::Result<reply::Reply> Database::execute(const request::Request& request,
                                              const std::atomic<bool>* cancelled,
                                              index::Interrupt* interrupt) {
-    return impl_->execute(request, {.cancelled = cancelled, .interrupt = interrupt});
+    return impl(request.transaction)
+        ->execute(request, {.cancelled = cancelled, .interrupt = interrupt});
 }
 
 base::Result<reply::Reply> Database::try_short_read(const request::Request& request,
                                                     uint64_t budget_us) {
-    return impl_->execute(request, {.budget_us = budget_us});
+    return impl()->execute(request, {.budget_us = budget_us});
 }
 
 base::Result<reply::Reply> Database::repeat_or_refuse(const base::Status& refused,
                                                       const request::WriteOptions& options) {
-    GRAPE_ASSIGN(const reply::WriteReply earlier, impl_->repeat_or_refuse(refused, options, {}));
+    GRAPE_ASSIGN(const reply::WriteReply earlier, impl()->repeat_or_refuse(refused, options, {}));
     return reply::Reply{earlier};
 }
 
 void Database::stop_reads() {
-    impl_->stop_reads();
+    archive::kHasArchives&& impl_ == nullptr ? archive_->stop_reads() : impl_->stop_reads();
 }
 
 base::Status Database::wait_for_requests(uint64_t timeout_ms) {
-    return impl_->wait_for_requests(timeout_ms);
+    if (impl_ == nullptr) stop_reads();
+    return impl()->wait_for_requests(timeout_ms);
 }
 
 base::Result<Health> Database::health() const {
-    return impl_->health();
+    GRAPE_ASSIGN(Health health, impl()->health());
+    if (archive::kHasArchives && impl_ == nullptr) health.archive = archive_->progress();
+    return health;
 }
 
 base::Status Database::release_memory() {
-    return impl_->release_memory();
+    return impl()->release_memory();
 }
 
 base::MemoryHold Database::hold_memory() const {
-    return impl_->hold_memory();
+    return impl()->hold_memory();
 }
 
 base::Status Database::back_up(const backup::BackupOptions& options) const {
-    return impl_->back_up(options);
+    return impl()->back_up(options);
 }
 
 base::Status Database::restore_collection(Database& source, const RestoreOptions& options) {
-    return impl_->restore_collection(*source.impl_, options);
+    return impl()->restore_collection(*source.impl(), options);
 }
 
 request::Bm25Texts Database::bm25_texts(std::string_view collection,
                                         const std::string& vector) const {
-    return impl_->bm25_texts(collection, vector);
+    return impl()->bm25_texts(collection, vector);
 }
 
 void Database::warn_once(const std::string& message) const {
-    impl_->warn_once(message);
+    impl()->warn_once(message);
 }
 
 request::ShardKeysPtr Database::shard_keys(std::string_view collection) const {
-    return impl_->shard_keys(collection);
+    return impl()->shard_keys(collection);
 }
 
 base::Result<uint64_t> Database::last_commit() const {
-    return impl_->last_commit();
+    return impl()->last_commit();
 }
 
 base::Result<uint64_t> Database::keep_commit() {
-    return impl_->keep_commit();
+    return impl()->keep_commit();
 }
 
 void Database::release_commit(uint64_t commit) {
-    impl_->release_commit(commit);
+    impl()->release_commit(commit);
 }
 
 base::Status Database::commit_nothing() {
-    return impl_->commit_nothing();
+    return impl()->commit_nothing();
 }
 
 base::Result<reply::WriteReply> Database::write_version(const request::Request& batch,
                                                         uint64_t previous_hash) {
-    return impl_->write_version(batch, previous_hash);
+    return impl()->write_version(batch, previous_hash);
 }
 
 base::Status Database::sync() {
-    return impl_->sync();
+    return impl()->sync();
 }
 
 base::Status Database::check_allowed(const request::Request& request) {
-    return impl_->check_allowed(request);
+    return impl()->check_allowed(request);
 }
 
 base::Status Database::close() {
-    return impl_->close();
+    return archive::kHasArchives && impl_ == nullptr ? archive_->close() : impl_->close();
 }
 
 }  // namespace grape::engine

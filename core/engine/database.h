@@ -30,7 +30,7 @@ namespace grape::engine {
 
 struct OpenOptions {
     // Empty: in memory, lost at close. With Path::read_only(), the database must exist, refuses
-    // writes and does no background work.
+    // writes and does no background work. It can also name an archive, which is then only read.
     base::Path path;
     bool create_if_missing = true;
     bool shared = false;     // this process also runs requests of others (capi/shared/)
@@ -62,6 +62,7 @@ struct OpenOptions {
     // Callers can outlive the database, so the ids of transactions start at a random number. This
     // also follows from `shared`.
     bool has_remote_callers = false;
+    std::string archive = {};  // the address to which all changes are sent; empty: none
 };
 
 struct RestoreOptions {
@@ -81,6 +82,14 @@ bool is_long_maintenance(const request::Request& request);
 base::Result<std::string> salvage_database(const std::string& from, const std::string& to,
                                            const std::string& key);
 
+// Whether OpenOptions::path would open an archive.
+bool names_archive(std::string_view path);
+// Returns JSON with the moments of an archive. With `verifies`, reads it whole and lists its
+// damage.
+base::Result<std::string> describe_archive(const std::string& address, const std::string& key,
+                                           bool verifies);
+
+class ArchiveHandle;
 class DatabaseImpl;
 
 class Database {
@@ -146,8 +155,13 @@ class Database {
     base::Status close();
 
   private:
-    explicit Database(std::unique_ptr<DatabaseImpl> impl);
+    Database();
+    // Without an archive, the result owns nothing, so that calls share no counter.
+    std::shared_ptr<DatabaseImpl> impl(uint64_t transaction = 0) const;
+
+    // One of them is null.
     std::unique_ptr<DatabaseImpl> impl_;
+    std::unique_ptr<ArchiveHandle> archive_;
 };
 
 }  // namespace grape::engine

@@ -8,7 +8,7 @@
 #include "core/engine/snapshot/vector_model.h"
 #include "core/request/bm25_options.h"
 #include "core/request/validate.h"
-#include "storage/blobs/blob_store.h"
+#include "storage/blobs/blob_disk.h"
 #include "storage/directory/directory.h"
 #include "storage/directory/directory_keys.h"
 #include "storage/directory/directory_lock.h"
@@ -47,16 +47,19 @@ void DatabaseImpl::enter(State state) {
     const bool has_begun = state_ != State{} || state == State::opening;
     if (!has_begun || state <= state_) return;
     state_ = state;
-    if (options_.on_state) options_.on_state(state);
+    if (options_.on_state && is_observed_) options_.on_state(state);
 }
 
 bool DatabaseImpl::forked() const {
     return base::system::process_id() != opener_;
 }
 
-Result<std::unique_ptr<DatabaseImpl>> DatabaseImpl::open(const OpenOptions& options) {
+Result<std::unique_ptr<DatabaseImpl>> DatabaseImpl::open(const OpenOptions& options,
+                                                         archive::View* view) {
+    if (!options.archive.empty() && (options.path.empty() || options.path.is_read_only()))
+        return Status::make_invalid("archive: needs a database in a directory that can be written");
     std::unique_ptr<DatabaseImpl> impl(new DatabaseImpl(options));
-    GRAPE_TRY(impl->open_stores());
+    GRAPE_TRY(impl->open_stores(view));
     GRAPE_TRY(impl->start());
     if (!options.path.is_read_only()) impl->finish_deletions();
     if (options.warm_up) {
@@ -122,31 +125,53 @@ Status DatabaseImpl::open_directory(storage::stores::StoreOptions& store) {
     return {};
 }
 
-Status DatabaseImpl::open_stores() {
+Status DatabaseImpl::open_files(const storage::stores::StoreOptions& store) {
+    storage::blobs::DiskBlobOptions blobs{services_.directory / "files", store.database_id,
+                                          store.keys};
+    storage::ScratchMemory::remove_leftovers(blobs.directory);
+    if (options_.archive.empty()) {
+        GRAPE_TRY(archive::Archiver::go_without(services_));
+    } else if (archive::kHasArchives) {
+        GRAPE_ASSIGN(archiver_,
+                     archive::Archiver::open(services_, options_.archive, store.database_id,
+                                             options_.memory_bytes_max));
+        blobs.far = archiver_->tier();
+        fetcher_ = archiver_->fetcher();
+    } else {
+        return archive::lacks_archives();
+    }
+    blobs.cache_bytes = static_cast<size_t>(services_.sizes.cache_bytes);
+    services_.blobs = storage::blobs::make_disk_blob_store(blobs);
+    services_.log = storage::vlog::make_vector_log(
+        blobs.directory, store.database_id, services_.sizes.log_file_bytes,
+        [this] { return services_.next_file_number(); }, nullptr, store.keys);
+    return {};
+}
+
+Status DatabaseImpl::open_stores(archive::View* view) {
     storage::stores::StoreOptions store;
     GRAPE_TRY(plan_memory(store));
-    const auto next_file = [this] { return services_.next_file_number(); };
-    if (options_.path.empty()) {
+    if (archive::kHasArchives && view != nullptr) {
+        enter(State::opening);
+        GRAPE_TRY(view->install(services_));
+        fetcher_ = view->fetcher;
+    } else if (options_.path.empty()) {
         if (!options_.key.empty())
             return Status::make_invalid("key: not allowed for a database in memory");
         enter(State::opening);
         services_.store = storage::stores::make_memory_store();
         services_.blobs = storage::blobs::make_memory_blob_store();
-        services_.log =
-            storage::vlog::make_memory_vector_log(services_.sizes.log_file_bytes, next_file);
+        services_.log = storage::vlog::make_memory_vector_log(
+            services_.sizes.log_file_bytes, [this] { return services_.next_file_number(); });
     } else {
         GRAPE_TRY(open_directory(store));
-        const base::Path files = services_.directory / "files";
-        storage::ScratchMemory::remove_leftovers(files);
-        services_.blobs = storage::blobs::make_disk_blob_store(
-            files, store.database_id, store.keys, static_cast<size_t>(services_.sizes.cache_bytes));
-        if (services_.memory_is_limited()) services_.lend_to_cache();
-        services_.log =
-            storage::vlog::make_vector_log(files, store.database_id, services_.sizes.log_file_bytes,
-                                           next_file, nullptr, store.keys);
+        GRAPE_TRY(open_files(store));
     }
+    if (!services_.is_in_memory && services_.memory_is_limited()) services_.lend_to_cache();
     services_.files =
         std::make_unique<snapshot::FileTable>(services_.blobs, services_.pinned_memory);
+    if (!archive::kHasArchives || fetcher_ == nullptr) return {};
+    services_.take_far_failure = [this] { return fetcher_->take_failure(); };
     return {};
 }
 
@@ -213,6 +238,7 @@ Status DatabaseImpl::start() {
         services_, [this](const request::DeletePoints& points, const std::string& ttl_field) {
             return delete_expired(points, ttl_field);
         });
+    if (archive::kHasArchives && archiver_ != nullptr) GRAPE_TRY(archiver_->start());
     if (!options_.background || services_.is_read_only()) return {};
     graphs_->start();
     services_.on_damaged_graph = [this](uint32_t collection) { graphs_->schedule(collection); };
@@ -270,7 +296,8 @@ Result<reply::Reply> DatabaseImpl::execute(const request::Request& request,
     GRAPE_TRY(check_opener());
     const RunningCalls::Call call(calls_, call_kind(request), collection_of(request.body));
     GRAPE_TRY(call.status());
-    if (reasons.budget_us != 0 && !may_be_short(*services_.snapshots.current(), request))
+    if (reasons.budget_us != 0 &&
+        (fetcher_ != nullptr || !may_be_short(*services_.snapshots.current(), request)))
         return Status::make_cancelled();
     transactions_->expire(call.begin_us());
     reasons.closing = &stops_reads_;
@@ -282,8 +309,10 @@ Result<reply::Reply> DatabaseImpl::execute(const request::Request& request,
     }
     index::StopSource source(reasons, *services_.clock);
     const bool can_stop = reasons.closing != nullptr || reasons.interrupt != nullptr;
-    Result<reply::ReplyBody> body =
-        run_if_allowed(request, can_stop ? index::StopToken(source) : index::StopToken());
+    const index::StopToken stop = can_stop ? index::StopToken(source) : index::StopToken();
+    Result<reply::ReplyBody> body = archive::kHasArchives && fetcher_ != nullptr
+                                        ? run_with_far_files(request, stop)
+                                        : run_if_allowed(request, stop);
     if (!body.ok()) {
         if (body.status().code() == base::Code::corrupt) calls_.note_damage(body.status());
         return body.status();
@@ -421,6 +450,8 @@ Status DatabaseImpl::close() {
         const base::MutexLock lock(kept_mutex_);
         kept_.clear();
     }
+    const bool archives = archive::kHasArchives && archiver_ != nullptr;
+    if (archives) archiver_->begin_closing();
     graphs_->stop();
     // Stop it first: it deletes expired points in commits that the transactions observe.
     background_->stop();
@@ -436,8 +467,10 @@ Status DatabaseImpl::close() {
         if (tidied.ok()) tidied = services_.store->sync();
         if (tidied.ok()) tidied = services_.store->settle();
         static_cast<void>(services_.store->prepare_for_data());  // takes the reserve again
-        return tidied.is_shortage() ? Status() : tidied;
+        const bool is_cut_off = services_.take_far_failure && !services_.take_far_failure().ok();
+        return tidied.is_shortage() || is_cut_off ? Status() : tidied;
     });
+    if (archives) archiver_->close();
     if (!outcome.ok() && services_.directory.is_deleted()) outcome = {};  // nothing is left to save
     services_.snapshots.clear();
     graphs_.reset();
@@ -448,6 +481,8 @@ Status DatabaseImpl::close() {
     services_.log.reset();
     services_.blobs.reset();
     services_.store.reset();
+    archiver_.reset();
+    fetcher_.reset();
     services_.keys.reset();
     lock_.reset();
     services_.directory = {};

@@ -8,6 +8,8 @@
 
 #include <atomic>
 
+#include "core/engine/archive/archiver.h"
+#include "core/engine/archive/reader.h"
 #include "core/engine/commit/sync_timer.h"
 #include "core/engine/database.h"
 #include "core/engine/maintenance/automatic_fields.h"
@@ -35,7 +37,9 @@ std::vector<write::OperationRef> point_operations(const request::RequestBody& bo
 
 class DatabaseImpl {
   public:
-    static base::Result<std::unique_ptr<DatabaseImpl>> open(const OpenOptions& options);
+    // With a `view`, its state takes the place of the directory.
+    static base::Result<std::unique_ptr<DatabaseImpl>> open(const OpenOptions& options,
+                                                            archive::View* view = nullptr);
     // Creates and closes a database with what `source` can read.
     static base::Status fill_from(salvage::Salvage& source, const OpenOptions& options);
     ~DatabaseImpl();
@@ -64,6 +68,10 @@ class DatabaseImpl {
     // Whether this is a child process, forked after the database was opened. Threads and locks
     // belong to the parent then, so the child must not use the database.
     bool forked() const;
+    // These three are for the states of an archive. 0 stands for any transaction.
+    base::Status load_like(const DatabaseImpl& other) const;
+    bool has_transactions(uint64_t id = 0);
+    void forget_observer() { is_observed_ = false; }
     // For a write that cannot be applied. If an earlier write had the same idempotency key, returns
     // the reply to that write, otherwise `refused`.
     base::Result<reply::WriteReply> repeat_or_refuse(const base::Status& refused,
@@ -73,7 +81,8 @@ class DatabaseImpl {
   private:
     explicit DatabaseImpl(const OpenOptions& options);
     base::Status plan_memory(storage::stores::StoreOptions& store);
-    base::Status open_stores();
+    base::Status open_stores(archive::View* view);
+    base::Status open_files(const storage::stores::StoreOptions& store);
     base::Status open_directory(storage::stores::StoreOptions& store);
     base::Status start();
     base::Status warm_up() const;
@@ -84,6 +93,8 @@ class DatabaseImpl {
 
     base::Result<reply::ReplyBody> run_if_allowed(const request::Request& request,
                                                   index::StopToken stop);
+    base::Result<reply::ReplyBody> run_with_far_files(const request::Request& request,
+                                                      index::StopToken stop);
     base::Result<reply::ReplyBody> dispatch(const request::Request& request, index::StopToken stop);
     base::Result<reply::ReplyBody> read(const read::ReadView& view,
                                         const request::RequestBody& body);
@@ -158,6 +169,8 @@ class DatabaseImpl {
     const int opener_;                                         // process id
     std::unique_ptr<storage::directory::DirectoryLock> lock_;  // released last
     snapshot::Services services_;
+    std::unique_ptr<archive::Archiver> archiver_;         // null: there is no archive
+    std::shared_ptr<storage::archive::Fetcher> fetcher_;  // null: no file is far
     std::unique_ptr<commit::CommitQueue> commit_queue_;
     std::unique_ptr<maintenance::GarbageCollector> garbage_collector_;
     std::unique_ptr<maintenance::Background> background_;
@@ -168,7 +181,7 @@ class DatabaseImpl {
     std::unique_ptr<transaction::TransactionTable> transactions_;
     strict::RateLimits rate_limits_;
 
-    std::atomic<bool> is_restoring_{false};
+    std::atomic<bool> is_restoring_{false}, is_observed_{true};
     base::Mutex kept_mutex_;
     std::vector<std::shared_ptr<const snapshot::Snapshot>> kept_ GRAPE_GUARDED_BY(kept_mutex_);
     base::Mutex warned_mutex_;

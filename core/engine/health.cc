@@ -76,7 +76,8 @@ Health::Check check_disk(const snapshot::Services& services, const Status& short
     if (!room.ok()) return {HealthLevel::critical, room.status().message()};
     const uint64_t free_bytes = *room;
     Health::Check check{HealthLevel::healthy, cat(free_bytes >> 20, " MiB free")};
-    if (free_bytes < std::max(kWarningBytes, services.files->totals().file_bytes / 4)) {
+    const uint64_t file_bytes = services.take_far_failure ? 0 : services.files->totals().file_bytes;
+    if (free_bytes < std::max(kWarningBytes, file_bytes / 4)) {
         check.level = free_bytes < kCriticalBytes ? HealthLevel::critical : HealthLevel::warning;
     }
     if (shortage.ok()) return check;
@@ -129,8 +130,22 @@ void write_latencies(base::JsonWriter& out, const LatenciesByKind& all) {
 
 }  // namespace
 
+Health::Check Health::check_archive() const {
+    constexpr uint64_t kSlackMs = 60'000;
+    if (!archive) return {};
+    const std::string state = cat(archive->writes ? "has" : "shows", " commit ", archive->commit,
+                                  ", and lags by ", archive->lag_ms / 1000, " s");
+    if (!archive->failure.ok()) {
+        return {archive->is_refused ? HealthLevel::critical : HealthLevel::warning,
+                cat(state, ": ", archive->failure.message())};
+    }
+    const bool is_late = archive->lag_ms > archive->usual_lag_ms + kSlackMs;
+    return {is_late ? HealthLevel::warning : HealthLevel::healthy, state};
+}
+
 HealthLevel Health::level() const {
-    return std::max({store.level, background.level, memory.level, disk.level, search.level});
+    return std::max({store.level, background.level, memory.level, disk.level, search.level,
+                     check_archive().level});
 }
 
 std::string Health::to_json() const {
@@ -143,7 +158,14 @@ std::string Health::to_json() const {
     write_check(out, "memory", memory);
     write_check(out, "disk", disk);
     write_check(out, "search", search);
+    if (archive) write_check(out, "archive", check_archive());
     out.end_object();
+    if (archive) {
+        out.key("archive").begin_object().key("address").value(std::string_view(archive->address));
+        out.key("commit").value(archive->commit).key("lag_ms").value(archive->lag_ms);
+        out.key("sent_bytes").value(archive->sent_bytes).key("far_bytes").value(archive->far_bytes);
+        out.end_object();
+    }
     write_latencies(out, latencies);
     out.end_object();
     return json;
@@ -159,7 +181,10 @@ Result<Health> DatabaseImpl::health() {
                   check_memory_use(services_),
                   check_disk(services_, commit_queue_->shortage()),
                   check_search(services_),
-                  calls_.latencies()};
+                  calls_.latencies(),
+                  archive::kHasArchives && archiver_ != nullptr
+                      ? std::optional(archiver_->progress())
+                      : std::nullopt};
 }
 
 }  // namespace grape::engine

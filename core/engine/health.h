@@ -3,8 +3,10 @@
 #pragma once
 
 #include <array>
+#include <optional>
 #include <string>
 
+#include "core/engine/archive/progress.h"
 #include "core/engine/running_calls.h"
 
 namespace grape::engine {
@@ -21,7 +23,9 @@ struct Health {
     State state = State::ready;
     Check store, background, memory, disk, search;
     LatenciesByKind latencies;
+    std::optional<archive::Progress> archive = std::nullopt;
 
+    Check check_archive() const;
     // The worst level of the checks.
     HealthLevel level() const;
     std::string to_json() const;

@@ -8,6 +8,9 @@ engine_read_sources = files(
   'read/reply_points.cc', 'read/reply_size.cc', 'read/search_matrix.cc', 'read/search_points.cc',
   'read/question_searches.cc', 'read/search_threads.cc', 'read/shard_reader.cc', 'read/stored_vector.cc',
 )
+engine_archive_sources = files(
+  'archive/address.cc', 'archive/archiver.cc', 'archive/reader.cc', 'archive_handle.cc', 'run_far.cc',
+)
 engine_write_sources = files(
   'commit/change_feed.cc', 'commit/change_hash.cc', 'commit/commit_group.cc', 'commit/commit_queue.cc',
   'commit/garbage.cc', 'commit/idempotency.cc', 'commit/log_uses.cc', 'commit/segment_records.cc',

@@ -150,6 +150,7 @@ Status DatabaseImpl::erase_deleted(index::StopToken stop) {
     GRAPE_TRY(
         wait_for_readers(stop, [&] { return narrow(logs, services_.store->unused_files()); }));
     GRAPE_TRY(background_->compact_store({}, stop));
+    if (archive::kHasArchives && archiver_ != nullptr) GRAPE_TRY(archiver_->flush(stop, true));
     GRAPE_TRY(
         wait_for_readers(stop, [&] { return narrow(files, old_files(services_, last_log)); }));
     GRAPE_TRY(

@@ -133,7 +133,8 @@ Status DatabaseImpl::maintain(request::Flush, index::StopToken stop) {
     if (services_.is_read_only()) return {};
     GRAPE_TRY(load({}));
     GRAPE_TRY(background_->drain(false, {}, stop));
-    return services_.store->sync();
+    GRAPE_TRY(services_.store->sync());
+    return archive::kHasArchives && archiver_ != nullptr ? archiver_->flush(stop) : Status();
 }
 
 }  // namespace grape::engine

@@ -101,6 +101,8 @@ Result<reply::WriteReply> DatabaseImpl::commit(commit::Change& change,
     const write::WrittenBytes bytes = points.value_or(write::WrittenBytes());
     change.adds_data = change.adds_data || bytes.adds_data;
     if (points) change.alone = bytes.keys > 2 * services_.sizes.batch_bytes;
+    if (archive::kHasArchives && archiver_ != nullptr && bytes.adds_data)
+        archiver_->wait_for_room();
     Status room = check_memory(bytes.vectors + bytes.keys + bytes.payloads);
     // Catalogue changes must not wait here: the background thread creates payload indexes itself,
     // and would wait for its own flush.

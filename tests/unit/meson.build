@@ -95,6 +95,10 @@ unit_tests = {
   'grape_hpp': {'sources': files('bindings/cpp/grape_test.cc'), 'needs': grape_dep},
   'no_stemmers': {'sources': files('core/engine/no_stemmers_test.cc') + stemmer_absent, 'suites': ['extra']},
 }
+if has_archives
+  unit_tests += {'archive': {'sources': files(
+    'core/engine/archive_test.cc', 'storage/archive/range_cache_test.cc', 'storage/objects/aws_test.cc')}}
+endif
 if has_strict_files
   unit_tests += {'strict_files': {'sources': files('core/base/system/strict_files_test.cc'), 'env': strict_files}}
 endif

@@ -41,7 +41,9 @@ RULES = [
          "signals belong to the program; core/base/thread.h blocks them in the library's threads"),
     Rule(call("setlocale|uselocale|strtod|strtof|atof|atoi|stoi|stod|stof|stoul"), LIBRARY, ("core/base/real.cc",),
          "depends on the locale or throws exceptions: use std::from_chars"),
-    Rule(call("getenv|secure_getenv|setenv|putenv"), LIBRARY, ("core/base/system/strict_files.cc",),
+    # An s3:// address asks for the variables of Amazon's tools.
+    Rule(call("getenv|secure_getenv|setenv|putenv"), LIBRARY,
+         ("core/base/system/strict_files.cc", "storage/objects/aws.cc"),
          "the library must not use environment variables: pass an option"),
     Rule(r"\bstd::(thread|jthread|async)\b(?!::)", LIBRARY, (),
          "use core/base/thread.h, which names threads and blocks signals"),

@@ -288,6 +288,7 @@ void CommitGroup::change_log_uses() {
 void CommitGroup::remove_log(uint64_t file) {
     // If this is the file that append() extends, make the next append start a new one.
     if (file == services_.log->current_file()) services_.log->roll();
+    if (!services_.files->may_remove(file)) return services_.files->note_refused(file);
     const Status removed = services_.log->remove(file);
     if (removed.ok()) return services_.files->note_removed(file);
     services_.files->note_refused(file);

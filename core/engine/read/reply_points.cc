@@ -40,6 +40,29 @@ class ListReader {
         return {};
     }
 
+    // Lets far files bring all that these rows need in one or two rounds of requests.
+    void announce(std::span<const uint32_t> rows) const {
+        constexpr uint64_t kSpareBytes = 2u << 20;  // are cheaper than the second round
+        const snapshot::ShardState& state = shard_.state();
+        std::vector<std::pair<const storage::payloads::PayloadFile*, uint32_t>> payloads;
+        for (const uint32_t row : rows) {
+            for (uint32_t number = 0, at = 0; number < shard_.collection().vectors(); ++number) {
+                const auto* const segment =
+                    vectors_[number] ? shard_.locate(number, row, &at) : nullptr;
+                if (segment != nullptr) segment->data->announce(at);
+            }
+            if (list_.with_payload.kind == request::WithPayload::Kind::none) continue;
+            for (const snapshot::PayloadState::Part& part : state.payloads.parts()) {
+                if (part.bounds.contains(row, state.rows.payload_version(row)) &&
+                    part.file->blob().is_far())
+                    payloads.emplace_back(part.file.get(), row);
+            }
+        }
+        for (const auto& [file, row] : payloads)
+            file->announce_block(row, kSpareBytes / rows.size());
+        for (const auto& [file, row] : payloads) file->announce_record(row);
+    }
+
   private:
     Status read_payload(uint32_t row, std::string& out) {
         if (list_.with_payload.kind == request::WithPayload::Kind::include &&
@@ -109,6 +132,11 @@ Status read_lists(const snapshot::Services& services, std::span<const PointList>
         const PointList& list = lists[number];
         ListReader reader(list);
         for (size_t i = 0; i < list.rows.size(); ++i) {
+            constexpr size_t kAnnounced = 256;
+            if (services.take_far_failure && i % kAnnounced == 0) {
+                const std::span<const uint32_t> rest = std::span(list.rows).subspan(i);
+                reader.announce(rest.first(std::min(kAnnounced, rest.size())));
+            }
             if (size.should_measure()) GRAPE_TRY(measure_lists(lists.subspan(number), i, size));
             reply::ReplyPoint& point = add(number);
             GRAPE_TRY(reader.read(list.rows[i], point));

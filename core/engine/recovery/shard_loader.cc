@@ -153,6 +153,7 @@ Status Load::open_row_files() {
             blob.ok() ? snapshot::RowFile::open(std::move(blob).value())
                       : Result<std::shared_ptr<const snapshot::RowFile>>(blob.status());
         if (!file.ok()) {
+            if (services_.take_far_failure) GRAPE_TRY(services_.take_far_failure());
             services_.warn(collection_, file.status().to_string(),
                            "; reading its rows from the store instead");
             return {};
@@ -407,9 +408,7 @@ Status Load::mark_old_deleted() {
                                 " vectors, but the segments contain ", current);
 }
 
-}  // namespace
-
-Result<std::shared_ptr<const snapshot::ShardState>> load_shard(
+Result<std::shared_ptr<const snapshot::ShardState>> load_somehow(
     const snapshot::Services& services, const snapshot::Collection& collection,
     const ShardInputs& inputs) {
     auto loaded = Load(services, collection, inputs, true).run();
@@ -420,6 +419,38 @@ Result<std::shared_ptr<const snapshot::ShardState>> load_shard(
     base::log(services.logger, base::LogLevel::warning,
               base::cat(loaded.status().to_string(), "; reading its rows from the store instead"));
     return again;
+}
+
+// Names most of what loading reads, so that far files need few rounds of requests.
+void announce_files(const storage::BlobStore& blobs, const ShardInputs& inputs) {
+    constexpr uint64_t kEdgeBytes = 16u << 10;
+    for (const auto& [key, record] : inputs.segments) {
+        const storage::IndexKind kind = storage::index_kind(key.index);
+        const uint64_t rows_bytes = uint64_t{record.count} * sizeof(uint32_t);
+        const uint64_t length = record.length != 0 ? record.length : record.blob.size_bytes;
+        uint64_t front = kEdgeBytes, back = kEdgeBytes;
+        if (kind == storage::IndexKind::rows) front = length;
+        if (kind == storage::IndexKind::vectors) front = rows_bytes;
+        if (kind == storage::IndexKind::payloads) front = storage::payloads::kDictionaryBytesMax;
+        if (kind == storage::IndexKind::graph) back += length / 1024;  // its directory
+        blobs.announce(record.blob, record.offset, std::min(front, length),
+                       kind == storage::IndexKind::graph);
+        blobs.announce(record.blob, record.offset + length - std::min(back, length), back, false);
+    }
+}
+
+}  // namespace
+
+Result<std::shared_ptr<const snapshot::ShardState>> load_shard(
+    const snapshot::Services& services, const snapshot::Collection& collection,
+    const ShardInputs& inputs) {
+    if (!services.take_far_failure) return load_somehow(services, collection, inputs);
+    static_cast<void>(services.take_far_failure());
+    announce_files(*services.blobs, inputs);
+    auto loaded = load_somehow(services, collection, inputs);
+    // Otherwise an index that could not be reached would be missing for good.
+    GRAPE_TRY(services.take_far_failure());
+    return loaded;
 }
 
 }  // namespace grape::engine::recovery

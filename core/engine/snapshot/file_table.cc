@@ -12,7 +12,7 @@ class FileTable::Remover {
     void remove(uint64_t number) noexcept {
         bool is_removed = false;
         try {
-            is_removed = blobs_->remove(number).ok();
+            is_removed = may_remove(number) && blobs_->remove(number).ok();
         } catch (const std::bad_alloc&) {
             // Like any other failure.
         }
@@ -31,6 +31,8 @@ class FileTable::Remover {
         const base::MutexLock lock(mutex_);
         return std::exchange(are_removed ? removed_ : refused_, {});
     }
+    void set_guard(std::function<bool(uint64_t)> guard) { guard_ = std::move(guard); }
+    bool may_remove(uint64_t number) const { return !guard_ || guard_(number); }
     bool has_refused() {
         const base::MutexLock lock(mutex_);
         return !refused_.empty();
@@ -38,6 +40,7 @@ class FileTable::Remover {
 
   private:
     const std::shared_ptr<storage::BlobStore> blobs_;
+    std::function<bool(uint64_t)> guard_;
     base::Mutex mutex_;
     std::vector<uint64_t> removed_ GRAPE_GUARDED_BY(mutex_);
     std::vector<uint64_t> refused_ GRAPE_GUARDED_BY(mutex_);
@@ -69,6 +72,14 @@ struct FileTable::Handle {
 
 FileTable::FileTable(std::shared_ptr<storage::BlobStore> blobs, base::MemoryBudget& memory)
     : blobs_(std::move(blobs)), remover_(std::make_shared<Remover>(blobs_)), memory_(memory) {}
+
+void FileTable::set_guard(std::function<bool(uint64_t file_number)> guard) {
+    remover_->set_guard(std::move(guard));
+}
+
+bool FileTable::may_remove(uint64_t file_number) const {
+    return remover_->may_remove(file_number);
+}
 
 void FileTable::note_removed(uint64_t file_number) noexcept {
     remover_->note(file_number, true);

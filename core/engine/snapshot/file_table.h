@@ -4,6 +4,7 @@
 // Thread-safe.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <utility>
@@ -27,6 +28,10 @@ class FileTable {
         GRAPE_EXCLUDES(mutex_);
     // Schedules a file for deletion once no record refers to it. It must not be opened again.
     void delete_when_unused(uint64_t file_number) noexcept GRAPE_EXCLUDES(mutex_);
+    // Before a file is deleted, `guard` is asked. If it returns false, the deletion is refused. Set
+    // it before other threads use the table.
+    void set_guard(std::function<bool(uint64_t file_number)> guard);
+    bool may_remove(uint64_t file_number) const;
     // Adds a file that the caller has deleted, such as a vector log file, to the result of
     // take_removed().
     void note_removed(uint64_t file_number) noexcept;

@@ -43,7 +43,12 @@ void Services::lend_to_cache() {
 // Windows waits for seconds before it refuses, so this stops at the first refusal. That file is the
 // last one next time.
 void Services::retry_removals() const {
-    const std::vector<uint64_t> refused = files->take_refused();
+    std::vector<uint64_t> refused = files->take_refused();
+    std::erase_if(refused, [this](uint64_t number) {
+        if (files->may_remove(number)) return false;
+        files->note_refused(number);
+        return true;
+    });
     auto file = refused.begin();
     for (; file != refused.end() && blobs->remove(*file).ok() && log->remove(*file).ok(); ++file)
         files->note_removed(*file);

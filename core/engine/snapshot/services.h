@@ -54,6 +54,9 @@ struct Services {
     std::function<void(uint32_t collection)> on_damaged_graph = [](uint32_t) {};
     // The same if the recall of searches can be checked. Empty without background work.
     std::function<void(uint32_t collection)> on_check_due;
+    // Empty unless files can be in an archive. Returns and forgets the failure to reach it that the
+    // calling thread has met.
+    std::function<base::Status()> take_far_failure;
     std::atomic<uint64_t> last_file_number{0};
     std::atomic<uint64_t> unflushed_bytes{0};  // vectors waiting for a flush; an upper bound
     // Deleted keys and their values that the tables of the store may still contain.

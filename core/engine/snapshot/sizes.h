@@ -40,7 +40,9 @@ struct Sizes : index::dense::Sizes {
     uint64_t compared_commits_max = 65'536;  // commits kept to detect transaction conflicts
     uint64_t reply_bytes_max = base::limits::reply_bytes_max;
     uint64_t rewritten_bytes_max = base::limits::rewritten_bytes_max;
-    uint64_t automatic_reads_min = 5000;  // payload reads by a filter that justify an index
+    uint64_t journal_bytes_max = 128u << 20;  // of batches that wait for the archive
+    uint64_t period_changes_max = 32;         // uploads of batches in one period of the archive
+    uint64_t automatic_reads_min = 5000;      // payload reads by a filter that justify an index
 };
 
 }  // namespace grape::engine::snapshot

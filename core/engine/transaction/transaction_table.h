@@ -55,6 +55,11 @@ class TransactionTable {
     void reopen(std::shared_ptr<Transaction> transaction) GRAPE_EXCLUDES(mutex_);
     // Rolls back transactions whose timeout is over and which no thread is using.
     void expire(uint64_t now_us) GRAPE_EXCLUDES(mutex_);
+    // 0 stands for any transaction.
+    bool has_open(uint64_t id) const GRAPE_EXCLUDES(mutex_) {
+        const base::MutexLock lock(mutex_);
+        return id == 0 ? !open_.empty() : open_.contains(id);
+    }
     ConflictRing& ring() { return ring_; }
 
   private:

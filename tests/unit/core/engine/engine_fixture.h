@@ -67,6 +67,8 @@ class TestDatabase {
         open();
     }
 
+    explicit TestDatabase(OpenOptions options) : options_(std::move(options)) { open(); }
+
     void open() {
         auto opened = Database::open(options_);
         opened_ = opened.ok() ? base::Status() : opened.status();

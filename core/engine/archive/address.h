@@ -1,0 +1,43 @@
+// Reads the address of an archive with its parameters, such as s3://bucket/folder?keep=30d
+// (docs/archive.md). Thread-safe: no shared state.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "storage/archive/state.h"
+
+namespace grape::engine::archive {
+
+#ifdef GRAPE_WITHOUT_ARCHIVES
+inline constexpr bool kHasArchives = false;
+#else
+inline constexpr bool kHasArchives = true;
+#endif
+// The error without kHasArchives.
+base::Status lacks_archives();
+
+struct Address {
+    enum class Use : uint8_t { write, read };
+
+    std::shared_ptr<storage::objects::ObjectStore> store;
+    std::string folder;  // absolute; empty unless the store is one
+    // For writing.
+    uint64_t interval_ms = 1000, keep_ms = 7 * 24 * 3'600'000;
+    uint64_t disk_bytes_max = 0;  // 0: no file leaves the disk
+    bool takes_over = false;
+    // For reading.
+    storage::archive::Wish wish;
+    uint64_t follow_ms = 0;
+    std::string cache, copy;       // absolute folders, or empty
+    uint64_t cache_bytes_max = 0;  // 0: the default
+
+    // Opens no connection. `now_ms` is for times such as "-10m".
+    static base::Result<Address> read(std::string_view text, Use use, uint64_t now_ms);
+};
+
+// Whether a path that is to be opened names an archive, and not a database.
+bool names_archive(std::string_view path);
+
+}  // namespace grape::engine::archive

@@ -1,0 +1,23 @@
+// How far an archive is behind its database, or a reader behind its archive. A plain value.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "core/base/status.h"
+
+namespace grape::engine::archive {
+
+struct Progress {
+    std::string address;
+    bool writes = false;
+    uint64_t commit = 0;  // the last one that has arrived
+    // The age of the oldest change that waits. For a follower: the time since it was up to date.
+    uint64_t lag_ms = 0, usual_lag_ms = 0;
+    uint64_t sent_bytes = 0;
+    uint64_t far_bytes = 0;  // of the files that have left the disk
+    base::Status failure;    // of the last attempt
+    bool is_refused = false;
+};
+
+}  // namespace grape::engine::archive
