@@ -10,6 +10,8 @@
 #include "capi/operation_of.h"
 #include "capi/options.h"
 #include "capi/remote/server_link.h"
+#include "capi/requests.h"
+#include "core/base/json.h"
 #include "core/base/limits.h"
 #include "core/base/system/machine.h"
 #include "core/base/system/process.h"
@@ -39,7 +41,8 @@ Status set_path(const char* path, uint64_t flags, engine::OpenOptions& options) 
     if (in_memory) return {};
     GRAPE_TRY(check_path(path));
     options.path = read_only ? base::Path(path).read_only() : path;
-    if (read_only) options.shared = false;  // each reader opens the files itself
+    // Each reader opens the files itself.
+    if (read_only || engine::names_archive(path)) options.shared = false;
     if (!options.shared) return {};
     // Other processes get messages with this path, and may have another working directory.
     GRAPE_ASSIGN(options.path, absolute_path(path));
@@ -58,6 +61,12 @@ Result<engine::OpenOptions> engine_options(const char* path, const grape_open_op
     options.memory_bytes_max = given.memory_bytes_max;
     if (given.group_delay_ms != 0) options.group_delay_ms = given.group_delay_ms;
     GRAPE_ASSIGN(options.key, read_key(given.key));
+    if (given.archive != nullptr) {
+        if (*given.archive == '\0' || !base::is_utf8(given.archive))
+            return Status::make_invalid("archive: must be UTF-8, and not empty");
+        // A shared handle may open the database much later.
+        GRAPE_ASSIGN(options.archive, absolute_place(given.archive));
+    }
     options.has_low_priority = (given.flags & GRAPE_OPEN_LOW_PRIORITY) != 0;
     options.build_threads_max = given.build_threads_max;
     options.warm_up = (given.flags & GRAPE_OPEN_WARM_UP) != 0;
@@ -72,14 +81,30 @@ bool is_on_server(const char* path, const grape_open_options& given) {
     return path != nullptr && remote::is_url(path) && (given.flags & GRAPE_OPEN_IN_MEMORY) == 0;
 }
 
+// Only the process that has a shared database open sends its changes.
+Status check_owner_archives(shared::Session& session) {
+    OperationOf<CheckHealth> operation;
+    shared::Stopper stopper(session);
+    GRAPE_TRY(session.run(operation, stopper));
+    GRAPE_ASSIGN(const base::JsonValue report, base::parse_json(operation.call.report.bytes()));
+    if (report.find("archive") != nullptr) return {};
+    return Status::make_busy("archive: another handle has the database open without an archive");
+}
+
 Result<std::unique_ptr<shared::Session>> open_session(const char* path,
                                                       const grape_open_options& given,
                                                       const LogSink& log) {
     if (!is_on_server(path, given)) {
         GRAPE_ASSIGN(engine::OpenOptions options, engine_options(path, given));
         options.logger = log.logger();
-        return shared::Session::open(std::move(options), make_operation);
+        GRAPE_ASSIGN(std::unique_ptr<shared::Session> session,
+                     shared::Session::open(std::move(options), make_operation));
+        if (given.archive != nullptr && session->database() == nullptr)
+            GRAPE_TRY(check_owner_archives(*session));
+        return session;
     }
+    if (given.archive != nullptr)
+        return Status::make_invalid("archive: not allowed with a URL; set it in the server");
     GRAPE_TRY(check_path(path));
     GRAPE_ASSIGN(remote::Url url, remote::read_url(path, given.key != nullptr ? given.key : ""));
     GRAPE_ASSIGN(std::unique_ptr<shared::Link> link, remote::connect(std::move(url), given));

@@ -1,5 +1,6 @@
 # The C ABI, and the libraries libgrape.so and libgrape.a.
 capi_sources = files(
+  'archive.cc',
   'backup.cc', 'buffer.cc', 'callback_embedder.cc', 'changes.cc', 'closed_database.cc', 'completion_queue.cc',
   'database.cc', 'error.cc', 'handle.cc', 'health.cc',
   'make_operation.cc', 'message.cc', 'options.cc', 'register_embedder.cc', 'request.cc',
@@ -14,7 +15,8 @@ capi_sources = files(
 # What grape_build_info() says about the options.
 lacking = ''
 foreach name, is_there : {'SLEEF': has_sleef, 'stemmers': has_stemmers, 'sharing': has_sharing,
-                          'encryption': has_encryption, 'the port of LevelDB': has_leveldb_port}
+                          'encryption': has_encryption, 'archives': has_archives,
+                          'the port of LevelDB': has_leveldb_port}
   lacking += is_there ? '' : ', without ' + name
 endforeach
 capi_lib = static_library('grape_capi', capi_sources,

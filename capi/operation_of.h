@@ -44,7 +44,7 @@ struct CallList {
 using AllCalls =
     CallList<struct CreateCollection, struct DeleteCollection, struct Upsert, struct DeletePoints,
              struct Search, struct Get, struct Count, struct Flush, struct SendRequest,
-             struct CallRest, struct BackUp, struct CheckHealth>;
+             struct CallRest, struct BackUp, struct CheckHealth, struct RestoreCollection>;
 
 inline void pass_buffer(shared::Writer& out, Buffer& buffer) {
     out.string(buffer.bytes());

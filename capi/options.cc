@@ -42,6 +42,12 @@ base::Result<std::string> absolute_path(const char* path) {
     return absolute;
 }
 
+base::Result<std::string> absolute_place(const char* place) {
+    const std::string_view text = place;
+    const bool has_scheme = text.substr(0, text.find('?')).find("://") != text.npos;
+    return has_scheme ? std::string(text) : absolute_path(place);
+}
+
 base::Result<std::string> read_key(const char* key) {
     constexpr std::string_view kFile = "file:";
     if (key == nullptr) return std::string();

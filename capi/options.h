@@ -64,6 +64,8 @@ base::Status check_path(const char* path);
 base::Status check_directory(const char* path);
 // Puts the working directory before a relative path.
 base::Result<std::string> absolute_path(const char* path);
+// The same, but leaves an address with a scheme as it is.
+base::Result<std::string> absolute_place(const char* place);
 
 // Returns an empty string for NULL. Makes the path of a key file absolute, because it may be read
 // later, or by another process.

@@ -1,5 +1,5 @@
-// grape_request(), grape_rest(), grape_backup() and grape_health(). See operation_of.h for the
-// members of these structs. Not thread-safe: each belongs to one call.
+// grape_request(), grape_rest(), grape_backup(), grape_health() and grape_restore_collection(). See
+// operation_of.h for the members of these structs. Not thread-safe: each belongs to one call.
 #pragma once
 
 #include <functional>
@@ -111,6 +111,24 @@ struct CheckHealth {
     void results(auto& wire) {
         wire.number(level);
         pass_buffer(wire, report);
+    }
+};
+
+struct RestoreCollection {
+    const char* source = nullptr;  // absolute
+    const char* key = nullptr;
+    const char* collection = nullptr;
+    const char* new_name = nullptr;
+
+    static std::string_view title() { return "restore_collection"; }
+    base::Status check() const;
+    base::Status run(shared::Runner& runner) const;
+    bool may_write() const { return true; }
+    void arguments(auto& wire) {
+        wire.text(source);
+        wire.text(key);
+        wire.text(collection);
+        wire.text(new_name);
     }
 };
 

@@ -403,6 +403,8 @@ struct OpenOptions {
     std::optional<std::string> key = {};
     bool warm_up = false;    // read all collections while opening
     bool read_only = false;  // write nothing; see GRAPE_OPEN_READ_ONLY
+    // A folder or an s3:// address that gets all changes (docs/archive.md). Empty: none.
+    std::string archive = {};
 };
 
 // The result of Database::health(); docs/reliability.md describes the report.
@@ -441,6 +443,8 @@ class Database {
         if (has_zero(options.key)) return zero_byte("key");
         grape_open_options raw = GRAPE_OPEN_OPTIONS_INIT;
         raw.key = text_of(options.key);
+        if (has_zero(options.archive)) return zero_byte("archive");
+        if (!options.archive.empty()) raw.archive = options.archive.c_str();
         if (options.warm_up) raw.flags |= GRAPE_OPEN_WARM_UP;
         if (options.read_only) raw.flags |= GRAPE_OPEN_READ_ONLY;
         if (!options.create_if_missing) raw.flags |= GRAPE_OPEN_MUST_EXIST;
@@ -501,6 +505,31 @@ class Database {
                           report.out(), failure.out());
         if (status < 0) return failure.error();
         return report;
+    }
+    // Returns JSON with the moments of an archive, and if it `verifies`, with its damage.
+    static Result<Buffer> describe_archive(const std::string& address, bool verifies = false,
+                                           const std::optional<std::string>& key = {}) {
+        if (has_zero(address)) return zero_byte("address");
+        if (has_zero(key)) return zero_byte("key");
+        Failure failure;
+        Buffer report;
+        const grape_status status = grape_describe_archive(address.c_str(), text_of(key),
+                                                           verifies ? GRAPE_ARCHIVE_VERIFY : 0,
+                                                           report.out(), failure.out());
+        if (status < 0) return failure.error();
+        return report;
+    }
+    // Copies a collection from an archive or a backup, and replaces any that has `new_name`.
+    Status restore_collection(const std::string& source, const std::string& collection,
+                              const std::string& new_name,
+                              const std::optional<std::string>& key = {}) {
+        if (has_zero(source)) return zero_byte("source");
+        if (has_zero(collection) || has_zero(new_name)) return zero_byte("collection");
+        if (has_zero(key)) return zero_byte("key");
+        Failure failure;
+        return failure.status(grape_restore_collection(db_, source.c_str(), text_of(key),
+                                                       collection.c_str(), new_name.c_str(),
+                                                       failure.out()));
     }
     // Replaces the key of a closed database.
     static Status change_key(const std::string& path, const std::optional<std::string>& key,

@@ -52,6 +52,9 @@ type Options struct {
 	LowPriority bool
 	// How many threads build an index for Optimize. Default: one for each core.
 	BuildThreadsMax int
+	// A folder or "s3://bucket/folder" that gets all changes, so that any moment can be restored.
+	// As the path, such an address opens the archive for reading (docs/archive.md).
+	Archive string
 }
 
 // Database is an open database. It is closed by Close, or by the garbage collector when the program no
@@ -70,10 +73,10 @@ type Database struct {
 // Open opens the database in a directory, which is created if necessary. The path ":memory:" creates
 // a database without files, and a URL connects to a server or a cluster (docs/url.md).
 func Open(path string, options ...Options) (*Database, error) {
-	if err := checkText(path); err != nil {
+	o := first(options)
+	if err := checkText(path + o.Archive); err != nil {
 		return nil, err
 	}
-	o := first(options)
 	key, err := o.Key.native()
 	if err != nil {
 		return nil, err
@@ -83,6 +86,10 @@ func Open(path string, options ...Options) (*Database, error) {
 	C.grape_open_options_init(&native, C.uint32_t(unsafe.Sizeof(native)))
 	native.api_version = C.GRAPE_API_VERSION
 	native.key = key
+	if o.Archive != "" {
+		native.archive = C.CString(o.Archive)
+		defer C.free(unsafe.Pointer(native.archive))
+	}
 	flags := map[C.uint64_t]bool{C.GRAPE_OPEN_MUST_EXIST: o.MustExist, C.GRAPE_OPEN_NO_BACKGROUND: o.NoBackground,
 		C.GRAPE_OPEN_NO_AUTOMATIC_INDEXES: o.NoAutomaticIndexes, C.GRAPE_OPEN_IN_MEMORY: path == ":memory:",
 		C.GRAPE_OPEN_SHARED: path != ":memory:" && !o.Exclusive, C.GRAPE_OPEN_WARM_UP: o.WarmUp,

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "capi/shared/operation.h"
+#include "core/request/validate.h"
 
 namespace grape::capi::shared {
 
@@ -34,6 +35,14 @@ class LocalRunner final : public Runner {
     base::Status back_up(engine::backup::BackupOptions options, bool with_progress) override {
         if (with_progress) options.progress = progress_;
         return database_.back_up(options);
+    }
+    base::Status restore_collection(const engine::OpenOptions& source, const std::string& from,
+                                    const std::string& to) override {
+        GRAPE_TRY(request::check_new_collection_name(to, "new_name"));
+        GRAPE_ASSIGN(const std::unique_ptr<engine::Database> opened,
+                     engine::Database::open(source));
+        return database_.restore_collection(*opened,
+                                            {from, to, [this] { return check_interrupt(); }});
     }
 
   private:

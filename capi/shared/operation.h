@@ -45,8 +45,17 @@ class Runner {
     virtual rest::HttpReply respond(const rest::HttpRequest& request, const RunRequest& run) = 0;
     virtual base::Result<engine::Health> health() = 0;
     virtual base::Status back_up(engine::backup::BackupOptions options, bool with_progress) = 0;
+    // A server's clients must not make it open files or addresses.
+    virtual base::Status restore_collection(const engine::OpenOptions& /*source*/,
+                                            const std::string& /*from*/,
+                                            const std::string& /*to*/) {
+        return base::Status::make_unsupported("a server restores collections only from snapshots");
+    }
 
   protected:
+    base::Status check_interrupt() const {
+        return interrupt_ == nullptr ? base::Status() : interrupt_->check();
+    }
     // `defaults` apply to writes that do not set these options themselves. `interrupt` may be null.
     Runner(request::WriteOptions defaults, index::Interrupt* interrupt)
         : defaults_(std::move(defaults)), interrupt_(interrupt) {}

@@ -42,6 +42,7 @@ Serves the database in DIRECTORY with Qdrant's REST and gRPC APIs, and creates i
   --force-snapshot   let these two options replace collections
   --config FILE      read settings from this YAML file
   --set KEY=VALUE    change a setting, such as service.enable_tls=true; may be repeated
+  --archive ADDRESS  send all changes to this folder or s3:// address
   --print-config     print and explain all settings, then exit
   --version          print the version
   --help             print this text
@@ -76,6 +77,7 @@ void apply_option(int letter, const char* value, CommandLine& out) {
         out.settings.push_back(out.snapshots);
     }
     if (letter == 'A') set("storage.restore_all=");
+    if (letter == 'I') set("storage.archive=");
     if (letter == 'F') set("storage.restore_replaces=true");
     if (letter == 'N') set("cluster.p2p.port=");
     if (letter == 'D') set("storage.storage_path=");
@@ -101,6 +103,7 @@ CommandLine read_command_line(int count, char** words) {
         {"uri", required_argument, nullptr, 'U'},
         {"snapshot", required_argument, nullptr, 'R'},
         {"storage-snapshot", required_argument, nullptr, 'A'},
+        {"archive", required_argument, nullptr, 'I'},
         {"force-snapshot", no_argument, nullptr, 'F'},
         {"disable-telemetry", no_argument, nullptr, 'T'},  // for Qdrant's scripts; Grape sends none
         {"config", required_argument, nullptr, 'C'},

@@ -100,7 +100,9 @@ Status Server::open_database() {
     const settings::Settings& settings = services_.settings;
     engine::OpenOptions options;
     if (services_.cluster == nullptr) options.path = settings.storage_path;
-    options.shared = services_.cluster == nullptr && settings.shares;
+    options.shared = services_.cluster == nullptr && settings.shares &&
+                     !engine::names_archive(settings.storage_path);
+    if (services_.cluster == nullptr) options.archive = settings.archive;
     if (services_.cluster == nullptr) options.key = settings.encryption_key;
     options.has_remote_callers = true;
     options.memory_bytes_max = settings.memory_max_mb << 20;

@@ -97,7 +97,7 @@ static void other_calls_say_what_does_not_exist_or_exists(void) {
     snprintf(missing, sizeof(missing), "%s/no/parent", folder);
     CHECK_STATUS(GRAPE_E_NOT_FOUND, grape_open(missing, &options, &none, &error));
     CHECK(error.detail == GRAPE_DETAIL_DATABASE);
-    CHECK_STATUS(GRAPE_E_NOT_FOUND, grape_open("s3://bucket/words", NULL, &none, &error));
+    CHECK_STATUS(GRAPE_E_NOT_FOUND, grape_open("gs://bucket/words", NULL, &none, &error));
     CHECK(error.detail == GRAPE_DETAIL_DATABASE);
     remove_folder(folder);
 

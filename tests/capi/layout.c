@@ -36,7 +36,8 @@ HOLDS(sizeof(void*) != 8 || offsetof(grape_open_options, close_timeout_ms) == 64
 HOLDS(sizeof(void*) != 8 || offsetof(grape_open_options, key) == 72);
 HOLDS(sizeof(void*) != 8 || offsetof(grape_open_options, build_threads_max) == 88);
 HOLDS(sizeof(void*) != 8 || offsetof(grape_open_options, transport) == 96);
-HOLDS(sizeof(void*) != 8 || sizeof(grape_open_options) == 104);
+HOLDS(sizeof(void*) != 8 || offsetof(grape_open_options, archive) == 104);
+HOLDS(sizeof(void*) != 8 || sizeof(grape_open_options) == 112);
 HOLDS(offsetof(grape_stop, timeout_ms) == 8);
 HOLDS(sizeof(grape_stop) == 16 + 2 * sizeof(void*));
 

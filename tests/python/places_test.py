@@ -39,7 +39,7 @@ def test_missing_parents_are_created(path):
     assert pathlib.Path(path, "GRAPE").exists()
 
 
-@pytest.mark.parametrize("url", ["grpc://localhost:6334", "s3://bucket/a/b"])
+@pytest.mark.parametrize("url", ["grpc://localhost:6334", "gs://bucket/a/b"])
 def test_a_url_is_no_path(url):
     with pytest.raises(grapedb.Error, match="URL"):
         grapedb.open(url)

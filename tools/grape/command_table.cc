@@ -333,6 +333,49 @@ const Command kBackup = {
     .examples = {{"", "grape backup my.grape /backup/monday.grape"}},
     .run = commands::run_backup};
 
+const Argument kArchiveAddress = {.name = "ARCHIVE",
+                                  .help = "folder, s3://BUCKET/FOLDER or archive+https://HOST/PATH",
+                                  .value = Value::directory};
+
+const Command kArchive = {
+    .name = "archive",
+    .summary = "list the moments of an archive, or verify it",
+    .text = {"A database sends all changes to its archive. The variable GRAPE_ARCHIVE names it for "
+             "all commands that write, and for `grape serve`. Commands that read take the archive "
+             "itself as their DATABASE.",
+             "`list` prints the spans in which every moment can be restored. `verify` reads all "
+             "their objects; the exit code is 7 if one is damaged or missing."},
+    .arguments = {{.name = "ACTION",
+                   .help = "list or verify",
+                   .value = Value::choice,
+                   .choices = {"list", "verify"}},
+                  kArchiveAddress},
+    .examples = {{"", "grape archive list s3://backups/shop"}},
+    .run = commands::run_archive};
+
+const Command kRestore = {
+    .name = "restore",
+    .summary = "restore a database or a collection from an archive",
+    .text = {"Restores the newest moment, unless --at or --commit names another one. If DATABASE "
+             "exists, one collection is copied into it, while programs may use it."},
+    .arguments = {kArchiveAddress,
+                  {.name = "DATABASE",
+                   .help = "a new directory, or a database",
+                   .value = Value::directory}},
+    .options = {text_option("at", "TIME", "such as 2027-01-31T14:30:00Z, or -10m for the past"),
+                number_option("commit", "the state after this commit"),
+                text_option("collection", "NAME", "restore only this collection"),
+                text_option("as", "NAME", "its name in an existing database"),
+                {.name = "replace", .help = "replace a collection that has this name"},
+                {.name = "take-over",
+                 .help = "make the new database the writer of the archive, instead of the old one"},
+                kQuiet},
+    .examples =
+        {{"undo a wrong deletion",
+          "grape restore s3://backups/shop my.grape --at=-10m --collection words --replace"},
+         {"after the loss of a disk", "grape restore s3://backups/shop my.grape --take-over"}},
+    .run = commands::run_restore};
+
 const Command kHealth = {
     .name = "health",
     .summary = "check the store, background work, memory, disk and searches",
@@ -397,35 +440,35 @@ const Command kServe = {
                    .help = "directory of the database (default: storage.storage_path)",
                    .value = Value::directory,
                    .required = false}},
-    .options = {text_option(
-                    "host", "ADDRESS",
-                    "address to listen on (default: 127.0.0.1, or 0.0.0.0 if there is a key)"),
-                number_option("port", "port for REST (default: 6333)"),
-                number_option("grpc-port", "port for gRPC (default: 6334)"),
-                text_option(
-                    "bootstrap", "LIST",
-                    "found a cluster with the nodes at these addresses, separated by commas"),
-                text_option("join", "ADDRESS", "join the cluster of the node at this address"),
-                text_option("lost-nodes", "IDS", "recover a cluster that has lost these nodes"),
-                number_option("peer-port", "port for other nodes (default: 6335)"),
-                text_option("uri", "URL", "as in Qdrant: the URL of this node in a cluster"),
-                {.name = "snapshot",
-                 .help = "restore a snapshot before the first request; may be repeated",
-                 .value = Value::text,
-                 .shown = "FILE:COLLECTION",
-                 .repeated = true},
-                file_option("storage-snapshot", "restore all collections of a snapshot"),
-                {.name = "force-snapshot", .help = "let these two options replace collections"},
-                {.name = "disable-telemetry", .help = "for Qdrant's scripts; Grape sends none"},
-                file_option("config", "read settings from this YAML file"),
-                file_option("config-path", "Qdrant's name for --config"),
-                {.name = "set",
-                 .help = "change a setting; may be repeated",
-                 .value = Value::text,
-                 .shown = "KEY=VALUE",
-                 .repeated = true},
-                {.name = "print-config", .help = "print and explain all settings, then exit"},
-                {.name = "version", .help = "print the version of the server"}},
+    .options =
+        {text_option("host", "ADDRESS",
+                     "address to listen on (default: 127.0.0.1, or 0.0.0.0 if there is a key)"),
+         number_option("port", "port for REST (default: 6333)"),
+         number_option("grpc-port", "port for gRPC (default: 6334)"),
+         text_option("bootstrap", "LIST",
+                     "found a cluster with the nodes at these addresses, separated by commas"),
+         text_option("join", "ADDRESS", "join the cluster of the node at this address"),
+         text_option("archive", "ADDRESS", "send all changes to this folder or s3:// address"),
+         text_option("lost-nodes", "IDS", "recover a cluster that has lost these nodes"),
+         number_option("peer-port", "port for other nodes (default: 6335)"),
+         text_option("uri", "URL", "as in Qdrant: the URL of this node in a cluster"),
+         {.name = "snapshot",
+          .help = "restore a snapshot before the first request; may be repeated",
+          .value = Value::text,
+          .shown = "FILE:COLLECTION",
+          .repeated = true},
+         file_option("storage-snapshot", "restore all collections of a snapshot"),
+         {.name = "force-snapshot", .help = "let these two options replace collections"},
+         {.name = "disable-telemetry", .help = "for Qdrant's scripts; Grape sends none"},
+         file_option("config", "read settings from this YAML file"),
+         file_option("config-path", "Qdrant's name for --config"),
+         {.name = "set",
+          .help = "change a setting; may be repeated",
+          .value = Value::text,
+          .shown = "KEY=VALUE",
+          .repeated = true},
+         {.name = "print-config", .help = "print and explain all settings, then exit"},
+         {.name = "version", .help = "print the version of the server"}},
     .examples = {{"", "grape serve my.grape"}},
     .run = commands::run_serve};
 
@@ -446,11 +489,12 @@ const Command kCluster = {.name = "cluster",
 
 std::span<const Command> listed_commands() {
     static const std::array kAll = {
-        kCreate,    kImport,       kExport,       kOptimize,     kSearch,      kGet,
-        kScroll,    kCount,        kFacet,        kExplain,      kRecall,      kSetPayload,
-        kDelete,    kEraseDeleted, kCreateVector, kDeleteVector, kCreateIndex, kDeleteIndex,
-        kInfo,      kVerify,       kHealth,       kInspect,      kBackup,      kSalvage,
-        kChangeKey, kRequest,      kServe,        kCluster,      kHelp};
+        kCreate,  kImport,       kExport,       kOptimize,     kSearch,      kGet,
+        kScroll,  kCount,        kFacet,        kExplain,      kRecall,      kSetPayload,
+        kDelete,  kEraseDeleted, kCreateVector, kDeleteVector, kCreateIndex, kDeleteIndex,
+        kInfo,    kVerify,       kHealth,       kInspect,      kBackup,      kSalvage,
+        kArchive, kRestore,      kChangeKey,    kRequest,      kServe,       kCluster,
+        kHelp};
     return kAll;
 }
 

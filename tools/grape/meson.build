@@ -34,7 +34,8 @@ readers_dep = declare_dependency(link_with: readers_lib, include_directories: gr
 grape_program_deps = [readers_dep, core_dep, utf8proc_dep]
 grape_program = executable('grape',
   'command_table.cc', 'deprecated_commands.cc', 'help_commands.cc', 'main.cc', 'point_commands.cc',
-  'commands/points_output.cc', 'commands/run_backup.cc', 'commands/run_change.cc', 'commands/run_change_key.cc',
+  'commands/points_output.cc', 'commands/run_archive.cc',
+  'commands/run_backup.cc', 'commands/run_change.cc', 'commands/run_change_key.cc',
   'commands/run_check.cc', 'commands/run_cluster.cc', 'commands/run_create.cc', 'commands/run_explain.cc',
   'commands/run_export.cc', 'commands/run_import.cc', 'commands/run_import_documents.cc',
   'commands/run_import_qdrant.cc', 'commands/run_index.cc', 'commands/run_info.cc', 'commands/run_inspect.cc',

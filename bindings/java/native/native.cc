@@ -92,10 +92,12 @@ JNIEXPORT jlong JNICALL Java_io_github_grapedb_Native_open(JNIEnv* env, jclass, 
                                                            jlong flags, jint durability,
                                                            jint delay_ms, jint threads_max,
                                                            jint waiting_max, jlong memory_max,
-                                                           jbyteArray key, jint build_threads_max) {
+                                                           jbyteArray key, jint build_threads_max,
+                                                           jbyteArray archive) {
     return run(env, [&]() -> jlong {
-        const OptionalText key_text(env, key);
+        const OptionalText key_text(env, key), archive_text(env, archive);
         grape_open_options options = GRAPE_OPEN_OPTIONS_INIT;
+        options.archive = archive_text.c_str();
         options.flags = static_cast<uint64_t>(flags);
         options.durability = durability;
         options.group_delay_ms = static_cast<uint32_t>(delay_ms);

@@ -154,6 +154,7 @@ napi_value open(napi_env env, napi_callback_info info) {
     options.memory_bytes_max = arguments.u64(7);
     const std::optional<std::string> key = arguments.optional_text(8);
     options.build_threads_max = arguments.u32(9);
+    const std::optional<std::string> archive = arguments.optional_text(10);
     if (!arguments.is_valid()) return nullptr;
     MainThread* const main = &MainThread::of(env);
     options.log = log;
@@ -164,6 +165,7 @@ napi_value open(napi_env env, napi_callback_info info) {
         env, {job},
         [=](grape_error* error) mutable {
             if (key) options.key = key->c_str();
+            if (archive) options.archive = archive->c_str();
             if (grape_open(path.c_str(), &options, db.get(), error) == GRAPE_OK) main->add(*db);
         },
         [=](napi_env own_env) {

@@ -145,6 +145,7 @@ export interface NativeOptions {
   buildThreadsMax: number;
   memoryBytesMax: number;
   key?: string | undefined;
+  archive?: string | undefined;
   log?: Log | undefined;
 }
 
@@ -166,7 +167,7 @@ export class Connection {
       connections.set(job, new WeakRef(self));
       native.open(job, options.path, options.flags, options.durability, options.groupDelayMs,
                   options.threadsMax, options.waitingMax, options.memoryBytesMax, options.key,
-                  options.buildThreadsMax);
+                  options.buildThreadsMax, options.archive);
     };
     try {
       self.#handle = await start<Handle>(begin, { connection: self });

@@ -50,12 +50,17 @@ export interface OpenOptions {
   lowPriority?: boolean;
   /** Threads that build an index for `optimize()`. Default: one for each core. */
   buildThreadsMax?: number;
+  /**
+   * A folder or `'s3://bucket/folder'` that gets all changes, so that any moment can be restored.
+   * As the path, such an address opens the archive for reading (docs/archive.md).
+   */
+  archive?: string;
 }
 
 const OPEN_OPTIONS = {
   create: true, durability: true, background: true, automaticIndexes: true, shared: true,
   memoryBytesMax: true, threadsMax: true, waitingMax: true, log: true, key: true, warmUp: true, readOnly: true,
-  lowPriority: true, buildThreadsMax: true,
+  lowPriority: true, buildThreadsMax: true, archive: true,
 } as const;
 
 export type HealthLevel = 'healthy' | 'warning' | 'critical';
@@ -118,6 +123,7 @@ export async function open(path: string, options: OpenOptions = {}): Promise<Dat
   if (options.lowPriority === true) flags |= LOW_PRIORITY;
   const connection = await Connection.open({
     path: isInMemory ? '' : path, flags, durability, groupDelayMs, log: options.log, key: options.key,
+    archive: options.archive,
     threadsMax: integerOption('threadsMax', options.threadsMax),
     waitingMax: integerOption('waitingMax', options.waitingMax) || 1_000_000,
     buildThreadsMax: integerOption('buildThreadsMax', options.buildThreadsMax),

@@ -46,7 +46,7 @@ export interface Native {
   /** Returns a Handle. The job is also the number of the connection for `embed` and `log`. */
   open(job: number, path: string, flags: number, durability: number, groupDelayMs: number,
        threadsMax: number, waitingMax: number, memoryBytesMax: number, key: string | undefined,
-       buildThreadsMax: number): void;
+       buildThreadsMax: number, archive: string | undefined): void;
   close(job: number, db: Handle): void;
   /**
    * Returns a ticket for cancel(), or a failure. The arrays must stay unchanged until the job ends. Job 0 runs

@@ -34,7 +34,8 @@ _logger = logging.getLogger("grapedb")
 def open_native(path: str, *, create: bool, durability: Durability, background: bool,
                 automatic_indexes: bool, shared: bool, memory_bytes_max: int, threads_max: int,
                 waiting_max: int, key: str | None, warm_up: bool,
-                read_only: bool, low_priority: bool, build_threads_max: int) -> _native.Database:
+                read_only: bool, low_priority: bool, build_threads_max: int,
+                archive: str | None = None) -> _native.Database:
     """Opens a database. All databases of the package are opened here."""
     flags = 0
     if path == ":memory:":
@@ -56,7 +57,7 @@ def open_native(path: str, *, create: bool, durability: Durability, background: 
         flags |= _native.OPEN_WARM_UP
     level, delay_ms = _durability(durability)
     return _native.Database(os.fsencode(path), flags, level, delay_ms, threads_max, waiting_max or _WAITING_MAX,
-                            memory_bytes_max, checked_key(key), _log, build_threads_max)
+                            memory_bytes_max, checked_key(key), _log, build_threads_max, archive)
 
 
 def is_url(path: str) -> bool:
@@ -181,7 +182,14 @@ def _for_reopening(path: str, options: Mapping[str, Any]) -> dict[str, Any]:
     if key and key.startswith("file:"):
         key = "file:" + _absolute(key.removeprefix("file:"))
     name = os.fsdecode(path)
-    return {**options, "path": name if is_url(name) else _absolute(name), "key": key, "create": False}
+    archive = options["archive"]
+    return {**options, "path": _absolute_place(name), "key": key, "create": False,
+            "archive": archive and _absolute_place(archive)}
+
+
+def _absolute_place(place: str) -> str:
+    is_address = is_url(place) or place.startswith(("s3://", "archive+http://", "archive+https://"))
+    return place if is_address else _absolute(place)
 
 
 def _absolute(path: str) -> str:

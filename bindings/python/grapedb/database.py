@@ -57,6 +57,8 @@ class Database:
             can do this at once, but none can open the database for writing meanwhile.
         low_priority: True: background work gives way to other threads.
         build_threads_max: Threads that build an index for `optimize()`. Default: one for each core.
+        archive: A folder or "s3://bucket/folder" that gets all changes, so that any moment can be restored.
+            As the `path`, such an address opens the archive for reading; see docs/archive.md.
     """
 
     def __init__(self, path: str | os.PathLike[str], *, create: bool = True,
@@ -64,7 +66,7 @@ class Database:
                  automatic_indexes: bool = True, shared: bool = True, memory_bytes_max: int = 0,
                  threads_max: int = 0, waiting_max: int = 0, key: str | None = None,
                  warm_up: bool = False, read_only: bool = False, low_priority: bool = False,
-                 build_threads_max: int = 0) -> None:
+                 build_threads_max: int = 0, archive: str | os.PathLike[str] | None = None) -> None:
         #: The directory, ":memory:", or the URL without its parameters, which can contain a key.
         self.path = os.fspath(path)
         if isinstance(path, str) and is_url(path):
@@ -73,7 +75,8 @@ class Database:
             os.fspath(path), create=create, durability=durability, background=background,
             automatic_indexes=automatic_indexes, shared=shared, memory_bytes_max=memory_bytes_max,
             threads_max=threads_max, waiting_max=waiting_max, key=key, warm_up=warm_up,
-            read_only=read_only, low_priority=low_priority, build_threads_max=build_threads_max)
+            read_only=read_only, low_priority=low_priority, build_threads_max=build_threads_max,
+            archive=None if archive is None else os.fspath(archive))
 
     def __repr__(self) -> str:
         return f"<grapedb.{type(self).__name__} {self.path!r}>"

@@ -44,7 +44,7 @@ alias_target('python_package', package_lib, package_program, package_module, pac
 # The pages that docstrings mention.
 install_data('../../../docs/changes.md', '../../../docs/embeddings.md', '../../../docs/encryption.md',
   '../../../docs/filters.md', '../../../docs/frameworks.md', '../../../docs/import.md',
-  '../../../docs/quantization.md', '../../../docs/reliability.md',
+  '../../../docs/archive.md', '../../../docs/quantization.md', '../../../docs/reliability.md',
   '../../../docs/requests.md', '../../../docs/rest.md', '../../../docs/search.md', '../../../docs/transactions.md',
   '../../../docs/phones.md', '../../../docs/sqlite.md', '../../../docs/url.md',
   install_dir: package_dir / 'docs', install_tag: 'python-runtime')

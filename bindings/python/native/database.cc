@@ -167,11 +167,11 @@ PyObject* create(PyTypeObject* type, PyObject* arguments, PyObject*) {
     const char* path = nullptr;
     PyObject* logger = nullptr;
     grape_open_options options = GRAPE_OPEN_OPTIONS_INIT;
-    if (!PyArg_ParseTuple(arguments, "yO&iO&O&O&O&zOO&", &path, read_u64, &options.flags,
+    if (!PyArg_ParseTuple(arguments, "yO&iO&O&O&O&zOO&z", &path, read_u64, &options.flags,
                           &options.durability, read_u32, &options.group_delay_ms, read_u32,
                           &options.submit_threads_max, read_u32, &options.submit_waiting_max,
                           read_u64, &options.memory_bytes_max, &options.key, &logger, read_u64,
-                          &options.build_threads_max)) {
+                          &options.build_threads_max, &options.archive)) {
         return nullptr;
     }
     const auto allocate = reinterpret_cast<allocfunc>(PyType_GetSlot(type, Py_tp_alloc));

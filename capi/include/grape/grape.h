@@ -16,7 +16,8 @@
  *   12  Qdrant's REST API    grape_rest
  *   13  Texts and models     grape_register_embedder
  *   14  Change feed          grape_changes
- *   15  Health and repair    grape_health, grape_salvage, grape_change_key
+ *   15  Health and repair    grape_health, grape_salvage, grape_change_key,
+ *                            grape_describe_archive, grape_restore_collection
  *   16  Deprecated names     functions of version 0.1
  *
  * 1  Example
@@ -394,6 +395,9 @@ typedef grape_status (*grape_transport_fn)(void* ctx, const grape_http_request* 
  *  yet, caches, requests and replies, pinned vectors and graph builds. Writes wait until there
  *  is room. A request that cannot fit returns GRAPE_E_NOMEM. Memory-mapped files do not count.
  *
+ *  With `archive`, a folder or s3://BUCKET/FOLDER, all changes are sent there in the background.
+ *  Such an address as the path opens the archive itself, for reading (docs/archive.md).
+ *
  *  With `key`, a new database is encrypted, and an existing one must have been encrypted with this
  *  key. This needs OpenSSL 3 at run time. docs/encryption.md explains the three forms:
  *
@@ -419,12 +423,13 @@ typedef struct grape_open_options {
     grape_state_fn on_state;
     uint64_t build_threads_max;   /* that build an index for `optimize`; default: one per core */
     grape_transport_fn transport; /* for a URL; called with log_ctx; NULL: libcurl */
+    const char* archive;          /* NULL: no continuous backup */
 } grape_open_options;
 
 #define GRAPE_OPEN_OPTIONS_INIT                                                                   \
     {                                                                                             \
         (uint32_t)sizeof(grape_open_options), GRAPE_API_VERSION, 0, 0, 0, NULL, NULL, NULL, 0, 0, \
-            0, 0, NULL, NULL, 0, NULL                                                             \
+            0, 0, NULL, NULL, 0, NULL, NULL                                                       \
     }
 
 /** Sets all options to their defaults, like GRAPE_OPEN_OPTIONS_INIT, for languages without C
@@ -953,6 +958,29 @@ GRAPE_API GRAPE_CHECKED grape_status grape_health(grape_db* db, int32_t* level,
 GRAPE_API GRAPE_CHECKED grape_status grape_salvage(const char* path, const char* new_path,
                                                    const char* key, grape_buffer* report,
                                                    grape_error* error) GRAPE_NOEXCEPT;
+
+#define GRAPE_ARCHIVE_VERIFY 1u /* read and check all objects */
+
+/** Lists the moments that an archive can restore. To restore one, open it with grape_open() and
+ *  call grape_backup(). Damage is not an error of this call; the report lists it.
+ *
+ *  @param key     NULL, or the key of the database; only GRAPE_ARCHIVE_VERIFY needs it
+ *  @param report  receives JSON, as docs/archive.md describes it */
+GRAPE_API GRAPE_CHECKED grape_status grape_describe_archive(const char* address, const char* key,
+                                                            uint64_t flags, grape_buffer* report,
+                                                            grape_error* error) GRAPE_NOEXCEPT;
+
+/** Copies a collection from an archive or a backup into an open database, which must not be a URL.
+ *  A collection with the same name is replaced atomically, and keeps its aliases.
+ *
+ *  @param source    a path for grape_open(), such as "s3://backups/shop?at=-10m"
+ *  @param key       NULL, or the key of the source
+ *  @param new_name  NULL: the name stays */
+GRAPE_API GRAPE_CHECKED grape_status grape_restore_collection(grape_db* db, const char* source,
+                                                              const char* key,
+                                                              const char* collection,
+                                                              const char* new_name,
+                                                              grape_error* error) GRAPE_NOEXCEPT;
 
 /** Replaces the key of an encrypted database, which must not be open. It rewrites only one small
  *  file. After GRAPE_E_UNKNOWN_OUTCOME or a crash, one of the two keys opens the database. */

@@ -93,6 +93,23 @@ std::string quota_metrics(Quotas& quotas) {
                      out;
 }
 
+std::string archive_metrics(const Services& services) {
+    const base::Result<engine::Health> health = services.database->health();
+    if (!health.ok() || !health->archive) return "";
+    const engine::archive::Progress& archive = *health->archive;
+    constexpr std::string_view kSent = "grape_archive_sent_bytes_total";
+    return base::cat(
+        gauge("grape_archive_lag_seconds", "age of the oldest change that has not arrived",
+              archive.lag_ms / 1000),
+        gauge("grape_archive_commit", "the last commit that has arrived", archive.commit),
+        gauge("grape_archive_failing", "whether the last attempt has failed",
+              archive.failure.ok() ? 0 : 1),
+        gauge("grape_archive_far_bytes", "size of the files that have left the disk",
+              archive.far_bytes),
+        rest::metric_head(kSent, "counter", "bytes sent to the archive"), kSent, ' ',
+        archive.sent_bytes, '\n');
+}
+
 rest::HttpReply server_metrics(Services& services, const rest::Match& match,
                                const rest::Execute& execute) {
     rest::HttpReply reply = rest::database_metrics(execute, services.cluster != nullptr);
@@ -101,7 +118,8 @@ rest::HttpReply server_metrics(Services& services, const rest::Match& match,
         services.statistics.metrics(rest::parameter(match.query, "per_collection") == "true");
     reply.body += report::process_metrics(services.limits.connections);
     reply.body += collection_metrics(services, execute);
-    reply.body += services.costs.metrics() + quota_metrics(services.quotas);
+    reply.body +=
+        services.costs.metrics() + quota_metrics(services.quotas) + archive_metrics(services);
     if (services.settings.enable_audit) {
         if (const base::Result<uint64_t> size = services.audit_log.size_bytes(); size.ok())
             reply.body += gauge("audit_log_dir_size_bytes", "size of the audit log", *size);

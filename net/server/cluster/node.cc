@@ -379,6 +379,8 @@ Result<std::unique_ptr<call::Cluster>> open(const settings::Settings& settings,
             "cluster.token: is set, but this is not the directory of a node; use --join or "
             "--bootstrap");
     }
+    if (!settings.archive.empty())
+        return Status::make_invalid("storage.archive: a cluster has no archive yet; use snapshots");
     if (settings.cluster_token.size() < kTokenBytesMin) {
         return Status::make_invalid(
             "cluster.token: a node needs the secret of its cluster, with at least ", kTokenBytesMin,

@@ -66,15 +66,6 @@ void Log::write(LogLevel level, std::string_view event, const Fields& fields) co
     program_.log(level, line);
 }
 
-std::string time_text(uint64_t wall_ms) {
-    const auto seconds = static_cast<time_t>(wall_ms / 1000);
-    tm parts = {};
-    ::gmtime_r(&seconds, &parts);
-    char text[64];
-    const size_t size = std::strftime(text, sizeof(text), "%Y-%m-%dT%H:%M:%S.", &parts);
-    return base::cat(std::string_view(text, size), base::cat(1000 + wall_ms % 1000).substr(1), 'Z');
-}
-
 std::string json_line(const Fields& fields) {
     std::string line;
     base::JsonWriter out(line);

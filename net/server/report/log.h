@@ -9,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/datetime.h"
 #include "core/base/log.h"
 #include "net/server/settings/program.h"
 #include "net/server/settings/settings.h"
@@ -33,8 +34,7 @@ class Log {
     const bool is_json_;
 };
 
-// Returns a time in UTC, such as "2026-12-25T22:43:33.120Z".
-std::string time_text(uint64_t wall_ms);
+using base::time_text;
 // Returns a JSON object and a line break.
 std::string json_line(const Fields& fields);
 

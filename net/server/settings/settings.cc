@@ -58,6 +58,8 @@ const Setting kSettings[] = {
     {"storage.storage_path", Text{&Settings::storage_path}, "the directory of the database"},
     {"storage.snapshots_path", Text{&Settings::snapshots_path},
      "the directory for snapshots; default: that of the database with -snapshots"},
+    {"storage.archive", Text{&Settings::archive},
+     "a folder or s3://BUCKET/FOLDER that gets all changes; default: GRAPE_ARCHIVE"},
     {"storage.encryption_key", Text{&Settings::encryption_key, true},
      "encrypts the database and its snapshots: passphrase:TEXT, file:PATH or pkcs11:..."},
     {"storage.alt_encryption_key", Text{&Settings::alternative_encryption_key, true},
@@ -77,9 +79,10 @@ const Setting kSettings[] = {
     {"storage.snapshots_config.snapshots_storage", Choice{&Settings::snapshots_storage, "local s3"},
      "local or s3; with s3, snapshots_path has only temporary files"},
     {"storage.snapshots_config.s3_config.bucket", Text{&Settings::s3_bucket}, "an existing bucket"},
-    {"storage.snapshots_config.s3_config.region", Text{&Settings::s3_region}, "its region"},
+    {"storage.snapshots_config.s3_config.region", Text{&Settings::s3_region},
+     "its region; default: AWS_REGION, or us-east-1"},
     {"storage.snapshots_config.s3_config.endpoint_url", Text{&Settings::s3_endpoint},
-     "the address of the store; default: that of Amazon S3 in the region"},
+     "the address of the store; default: AWS_ENDPOINT_URL, or that of Amazon S3"},
     {"storage.snapshots_config.s3_config.access_key", Text{&Settings::s3_access_key, true},
      "default: AWS_ACCESS_KEY_ID"},
     {"storage.snapshots_config.s3_config.secret_key", Text{&Settings::s3_secret_key, true},
@@ -392,6 +395,7 @@ Status read_command_variables(const std::vector<std::string>& variables, Setting
     for (std::string_view value : variables) {
         const std::string_view name = base::take_until('=', value);
         if (name == "GRAPE_PYTHON") out.python = value;
+        if (name == "GRAPE_ARCHIVE") out.archive = value;
         if (name != "GRAPE_KEY") continue;
         const Status status = set("storage.encryption_key", value, out);
         if (!status.ok()) return status.with_context("GRAPE_KEY");
@@ -402,7 +406,9 @@ Status read_command_variables(const std::vector<std::string>& variables, Setting
 // Returns the path of a directory next to that of the database.
 std::string beside(const std::string& database, std::string_view suffix) {
     std::error_code ignored;
-    std::string path = std::filesystem::absolute(database, ignored).lexically_normal();
+    const bool is_address = database.find("://") != std::string::npos;  // of an archive
+    std::string path =
+        std::filesystem::absolute(is_address ? "archive" : database, ignored).lexically_normal();
     if (path.ends_with('/')) path.pop_back();
     return cat(path, suffix);
 }
@@ -494,22 +500,22 @@ void choose_host(Loaded& out) {
     }
 }
 
-void read_aws_keys(const std::vector<std::string>& environment, Settings& out) {
-    if (out.snapshots_storage != "s3" || !out.s3_access_key.empty() || !out.s3_secret_key.empty())
-        return;
-    for (std::string_view value : environment) {
-        const std::string_view name = base::take_until('=', value);
-        if (name == "AWS_ACCESS_KEY_ID") out.s3_access_key = value;
-        if (name == "AWS_SECRET_ACCESS_KEY") out.s3_secret_key = value;
-    }
-}
-
-void check_bucket(Loaded& out) {
+// Files in the home folder alone do not send snapshots away.
+void check_bucket(const std::vector<std::string>& environment, Loaded& out) {
     Settings& given = out.settings;
-    if (given.snapshots_storage != "s3" ||
-        (is_given(given.s3_bucket, given) && is_given(given.s3_access_key, given) &&
-         is_given(given.s3_secret_key, given)))
-        return;
+    if (given.snapshots_storage != "s3") return;
+    for (std::string_view value : environment) {
+        const std::string name(base::take_until('=', value));
+        if ((name.starts_with("AWS_") || name == "HOME") && is_given(std::string(value), given))
+            given.aws_variables[name] = value;
+    }
+    const auto has = [&given](const char* name) { return given.aws_variables.contains(name); };
+    const bool has_keys =
+        given.s3_access_key.empty() && given.s3_secret_key.empty()
+            ? (has("AWS_ACCESS_KEY_ID") && has("AWS_SECRET_ACCESS_KEY")) || has("AWS_PROFILE") ||
+                  has("AWS_SHARED_CREDENTIALS_FILE") || has("AWS_WEB_IDENTITY_TOKEN_FILE")
+            : is_given(given.s3_access_key, given) && is_given(given.s3_secret_key, given);
+    if (has_keys && is_given(given.s3_bucket, given)) return;
     given.snapshots_storage = "local";
     out.warnings.emplace_back(
         "storage.snapshots_config.s3_config: needs bucket, access_key and secret_key; snapshots "
@@ -556,8 +562,7 @@ Result<Loaded> load(const Sources& sources, const Settings* running) {
     GRAPE_TRY(read_command_variables(sources.environment, out.settings));
     GRAPE_TRY(read_environment(sources.environment, "GRAPE__", out));
     for (const auto& [key, value] : sources.command_line) GRAPE_TRY(set(key, value, out.settings));
-    read_aws_keys(sources.environment, out.settings);
-    check_bucket(out);
+    check_bucket(sources.environment, out);
     choose_host(out);
     GRAPE_TRY(check_secrets(running, out));
     GRAPE_TRY(adopt_qdrant_cluster(sources.environment, out));

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -20,7 +21,9 @@ struct Settings {
     uint64_t search_timeout_s = 60;
     bool shares = true;
     std::string snapshots_storage = "local";
-    std::string s3_bucket, s3_region = "us-east-1", s3_endpoint, s3_access_key, s3_secret_key;
+    std::string s3_bucket, s3_region, s3_endpoint, s3_access_key, s3_secret_key;
+    std::map<std::string, std::string, std::less<>> aws_variables;
+    std::string archive;
     bool has_quotas = false;
     uint64_t quota_memory_percent = 0, quota_disk_percent = 0, quota_margin_percent = 5;
 

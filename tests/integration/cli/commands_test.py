@@ -211,7 +211,7 @@ def create_says_what_is_wrong(folder):
     grape(folder, "create", "db", "d", "--vector", "a:x", code=2, text="dimensions, got 'x'")
     grape(folder, "create", "db", "d", "--vector", "a:3:far", code=2, text="'far' is not a distance")
     grape(folder, "create", "db", "d", "--vector", "a:3", "--type", "uint8", code=2, text="--type")
-    grape(folder, "create", "s3://no/where", "c", "-d", 3, code=3, text="is a URL")
+    grape(folder, "create", "gs://no/where", "c", "-d", 3, code=3, text="is a URL")
     write(folder, "file", "x")
     grape(folder, "create", "file", "c", "-d", 3, code=4, text="not a directory")
 

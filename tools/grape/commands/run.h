@@ -36,6 +36,8 @@ support::Exit run_create_index(const syntax::Arguments& arguments, support::Outp
 support::Exit run_delete_index(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_verify(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_health(const syntax::Arguments& arguments, support::Output& out);
+support::Exit run_archive(const syntax::Arguments& arguments, support::Output& out);
+support::Exit run_restore(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_salvage(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_change_key(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_request(const syntax::Arguments& arguments, support::Output& out);

@@ -20,6 +20,19 @@ Durability durability_of(const std::string& name) {
     return name == "group" ? Durability::group : Durability::full;
 }
 
+bool is_url(std::string text) {
+    for (char& each : text)
+        each = static_cast<char>(std::tolower(static_cast<unsigned char>(each)));
+    return text.starts_with("http://") || text.starts_with("https://");
+}
+
+// A server has its own setting.
+std::string archive_for(const syntax::Arguments& arguments, Access access) {
+    const bool writes = access != Access::read && !arguments.has("read-only");
+    if (!writes || is_url(arguments.text("DATABASE"))) return "";
+    return base::system::command::variable("GRAPE_ARCHIVE").value_or("");
+}
+
 Database open(const syntax::Arguments& arguments, Access access) {
     OpenOptions options;
     options.create_if_missing = access == Access::create;
@@ -27,12 +40,18 @@ Database open(const syntax::Arguments& arguments, Access access) {
     options.shared = true;
     options.read_only = arguments.has("read-only");
     options.key = database_key();
+    options.archive = archive_for(arguments, access);
     options.durability = durability_of(arguments.text("durability"));
     options.log = [is_json = arguments.has("json")](int32_t, std::string_view message) {
         if (!is_json && message.starts_with("ttl_field:"))
             support::write_to_stderr(support::cat("warning: ", message, "\n"));
     };
     Result<Database> opened = Database::open(arguments.text("DATABASE"), options);
+    // Reads need the archive only if files have left the disk.
+    if (!opened && opened.error().reason == "archive_required") {
+        options.archive = archive_for(arguments, Access::write);
+        if (!options.archive.empty()) opened = Database::open(arguments.text("DATABASE"), options);
+    }
     if (opened) return std::move(opened).value();
     Error error = opened.error();
     if (error.status == GRAPE_E_NOT_FOUND && access == Access::write) {
@@ -42,12 +61,6 @@ Database open(const syntax::Arguments& arguments, Access access) {
         error.message += " with --read-only";
     }
     throw failure_of(error);
-}
-
-bool is_url(std::string text) {
-    for (char& each : text)
-        each = static_cast<char>(std::tolower(static_cast<unsigned char>(each)));
-    return text.starts_with("http://") || text.starts_with("https://");
 }
 
 Database open_in_memory() {
@@ -60,7 +73,9 @@ Database open_in_memory() {
 }  // namespace
 
 support::Failure failure_of(const Error& error) {
-    const char* const advice = error.reason == "key_required" ? "; set GRAPE_KEY" : "";
+    const char* const advice = error.reason == "key_required"       ? "; set GRAPE_KEY"
+                               : error.reason == "archive_required" ? "; set GRAPE_ARCHIVE"
+                                                                    : "";
     return support::Failure(support::exit_of(error.status), error.message + advice, error.status)
         .with_cause(error.reason, error.field);
 }
@@ -90,7 +105,9 @@ std::string database_directory(const syntax::Arguments& arguments) {
 }
 
 Session::Session(const syntax::Arguments& arguments, Access access)
-    : database_(open(arguments, access)), collection_(arguments.text("COLLECTION")) {}
+    : database_(open(arguments, access)),
+      collection_(arguments.text("COLLECTION")),
+      has_archive_(!archive_for(arguments, access).empty()) {}
 
 Session::Session() : database_(open_in_memory()) {}
 
@@ -176,7 +193,15 @@ void Session::back_up(const std::string& path, const BackupOptions& options) {
     if (!copied) throw request_failure(copied.error(), options.collection);
 }
 
+// Closing alone would neither wait long for the archive nor report its failure.
 void Session::close() {
+    if (has_archive_) {
+        const Status sent = database_.flush();
+        if (!sent) {
+            const support::Failure failure = failure_of(sent.error());
+            throw failure.reworded("the database has the changes, but " + failure.message());
+        }
+    }
     const Status closed = database_.close();
     if (!closed) throw failure_of(closed.error());
 }

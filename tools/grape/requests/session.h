@@ -73,6 +73,7 @@ class Session {
 
     Database database_;
     std::string collection_;  // the argument COLLECTION, or empty
+    bool has_archive_ = false;
     Buffer reply_;
 };
 

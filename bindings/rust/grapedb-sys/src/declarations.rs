@@ -44,6 +44,7 @@ pub const GRAPE_OPEN_SHARED: u64 = 16;
 pub const GRAPE_OPEN_WARM_UP: u64 = 32;
 pub const GRAPE_OPEN_READ_ONLY: u64 = 64;
 pub const GRAPE_OPEN_LOW_PRIORITY: u64 = 128;
+pub const GRAPE_ARCHIVE_VERIFY: u64 = 1;
 pub const GRAPE_STATE_OPENING: i32 = 1;
 pub const GRAPE_STATE_WARMING_UP: i32 = 2;
 pub const GRAPE_STATE_READY: i32 = 3;
@@ -128,6 +129,7 @@ pub struct grape_open_options {
     pub on_state: grape_state_fn,
     pub build_threads_max: u64,
     pub transport: grape_transport_fn,
+    pub archive: *const c_char,
 }
 
 #[repr(C)]
@@ -235,5 +237,7 @@ unsafe extern "C" {
     pub fn grape_changes(db: *mut grape_db, collection: *const c_char, from_version: u64, position: *const c_char, limit: u64, reply: *mut grape_buffer, error: *mut grape_error) -> grape_status;
     pub fn grape_health(db: *mut grape_db, level: *mut i32, report: *mut grape_buffer, error: *mut grape_error) -> grape_status;
     pub fn grape_salvage(path: *const c_char, new_path: *const c_char, key: *const c_char, report: *mut grape_buffer, error: *mut grape_error) -> grape_status;
+    pub fn grape_describe_archive(address: *const c_char, key: *const c_char, flags: u64, report: *mut grape_buffer, error: *mut grape_error) -> grape_status;
+    pub fn grape_restore_collection(db: *mut grape_db, source: *const c_char, key: *const c_char, collection: *const c_char, new_name: *const c_char, error: *mut grape_error) -> grape_status;
     pub fn grape_change_key(path: *const c_char, key: *const c_char, new_key: *const c_char, error: *mut grape_error) -> grape_status;
 }

@@ -50,7 +50,7 @@ fn constants_and_structs_are_the_same_in_c() {
         grape_buffer: data size owner;
         grape_open_options: struct_size api_version flags durability group_delay_ms log log_ctx
             log_ctx_free submit_threads_max submit_waiting_max memory_bytes_max close_timeout_ms
-            key on_state build_threads_max transport;
+            key on_state build_threads_max transport archive;
         grape_http_request: url headers header_count body body_bytes timeout_ms;
         grape_stop: struct_size requested timeout_ms poll poll_ctx;
         grape_blob: data rows stride_bytes dim;

@@ -71,6 +71,9 @@ pub struct Options {
     pub low_priority: bool,
     /// Threads that build an index for `optimize()`. Default: 0, one for each core.
     pub build_threads_max: u32,
+    /// A folder or `s3://bucket/folder` that gets all changes, so that any moment can be restored.
+    /// As the path, such an address opens the archive for reading; see docs/archive.md. Default: none.
+    pub archive: Option<String>,
 }
 
 /// Receives a message of the library with its level.
@@ -106,6 +109,7 @@ impl Default for Options {
             read_only: false,
             low_priority: false,
             build_threads_max: 0,
+            archive: None,
         }
     }
 }
@@ -125,6 +129,7 @@ impl Options {
 
     fn open_with(self, path: &CStr, flags: u64) -> Result<Database> {
         let key = self.key.map(|key| text(key, "key")).transpose()?;
+        let archive = self.archive.map(|archive| text(archive, "archive")).transpose()?;
         // SAFETY: zero bytes are valid in all fields, and the library replaces them.
         let mut options: sys::grape_open_options = unsafe { std::mem::zeroed() };
         let size = std::mem::size_of_val(&options) as u32;
@@ -152,6 +157,7 @@ impl Options {
             if self.waiting_max == 0 { 1_000_000 } else { self.waiting_max };
         options.build_threads_max = self.build_threads_max.into();
         options.key = key.as_ref().map_or(std::ptr::null(), |key| key.as_ptr());
+        options.archive = archive.as_ref().map_or(std::ptr::null(), |archive| archive.as_ptr());
         if let Some(log) = self.log {
             options.log = Some(log_message);
             options.log_ctx = Box::into_raw(Box::new(log)).cast();

@@ -18,7 +18,7 @@ final class Native {
     static native byte[] version();
 
     static native long open(byte[] path, long flags, int durability, int delayMs, int threadsMax,
-                            int waitingMax, long memoryBytesMax, byte[] key, int buildThreadsMax);
+                            int waitingMax, long memoryBytesMax, byte[] key, int buildThreadsMax, byte[] archive);
 
     static native void releaseMemory(long db);
 

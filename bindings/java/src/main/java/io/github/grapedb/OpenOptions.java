@@ -12,6 +12,7 @@ public final class OpenOptions {
     private int waitingMax;
     private int buildThreadsMax;
     private String key;
+    private String archive;
 
     OpenOptions() {}
 
@@ -84,6 +85,13 @@ public final class OpenOptions {
         return this;
     }
 
+    /** A folder or {@code "s3://bucket/folder"} that gets all changes, so that any moment can be restored.
+     *  As the path, such an address opens the archive for reading; see docs/archive.md. Default: null, none. */
+    public OpenOptions archive(String value) {
+        archive = value;
+        return this;
+    }
+
     /** With {@code true}, opening reads all collections, so that the first searches are fast. */
     public OpenOptions warmUp(boolean value) {
         return flag(WARM_UP, value);
@@ -104,7 +112,7 @@ public final class OpenOptions {
         }
         long db = Native.open(Native.argument(path == null ? "" : path), flags, durability.level, durability.delayMs,
                 threadsMax, waitingMax != 0 ? waitingMax : 1_000_000, memoryBytesMax, Native.optionalArgument(key),
-                buildThreadsMax);
+                buildThreadsMax, Native.optionalArgument(archive));
         return new Session(new Connection(db), 0);
     }
 }
