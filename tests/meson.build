@@ -32,4 +32,7 @@ if get_option('python')
   subdir('frameworks')
   subdir('python')
   subdir('names')
+  if get_option('server') and has_archives
+    subdir('archive')
+  endif
 endif

@@ -1,0 +1,84 @@
+"""Tests a database that is larger than its limit of disk."""
+
+import os
+
+import grapedb
+import numpy
+import pytest
+from archive_support import add, bytes_in, content, grape, refusal, spans, vectors
+from server_support import wait_until
+
+DIM, BATCH, LIMIT = 256, 1000, 20_000_000
+STORE_BYTES = 20_000_000  # its logs and the reserve for a full disk, while it is written
+
+
+def clustered(count, seed):
+    """Vectors with 16 dimensions of their own, as embeddings have far fewer than their length."""
+    return vectors(count, 16, seed) @ vectors(16, DIM, 1 << 30) + vectors(count, DIM, seed + 1) / 2
+
+
+def test_five_times_the_limit_is_imported_and_searched(store):
+    data, queries = clustered(100_000, 0), clustered(30, 2)
+    assert data.nbytes >= 5 * LIMIT
+    truth = numpy.argsort((data * data).sum(1) - 2 * queries @ data.T)[:, :10]
+    address, peak = f"{store.address}?disk={LIMIT // 1_000_000}MB", 0
+
+    def check(points):
+        found = [points.search(query) for query in queries]
+        assert all(hit.payload == {"n": hit.id} for hits in found for hit in hits)
+        assert sum(hit.id in true for hits, true in zip(found, truth, strict=True) for hit in hits) >= 0.95 * truth.size
+
+    with grapedb.open("db", archive=address) as db:
+        points = db.create_collection("c", DIM, "euclid")
+        for first in range(0, len(data), BATCH):
+            ids = range(first, first + BATCH)
+            points.upsert(ids, data[first:first + BATCH], [{"n": i} for i in ids])
+            peak = max(peak, bytes_in("db"))
+        db.optimize()
+        db.flush()
+        check(points)
+        print(f"peak of the import: {peak}; now: {bytes_in('db')}")
+        assert peak <= LIMIT + STORE_BYTES and bytes_in("db") <= LIMIT
+        assert db.health()["archive"]["far_bytes"] > 4 * LIMIT
+    with grapedb.open("db", archive=address) as db:
+        check(db.collection("c"))
+
+
+def test_without_the_store_reads_fail_and_writes_go_on(store):
+    os.environ["AWS_MAX_ATTEMPTS"] = "1"
+    address = store.address + "?disk=4MB&interval=10ms"
+    with grapedb.open("db", archive=address) as db:
+        for first in range(0, 12_000, 200):
+            points = add(db, first, 200, DIM)
+        db.flush()
+        state = content(db)
+        store.answer = lambda request: refusal(503, "ServiceUnavailable")
+        db.release_memory()
+        with pytest.raises(grapedb.Error, match="503 ServiceUnavailable"):
+            points.search(vectors(1, DIM)[0], exact=True)
+        for first in range(12_000, 14_000, 200):
+            add(db, first, 200, DIM)
+        points.delete([5])
+        del state[5]
+        store.answer = store.forward
+        after = content(db)
+        assert len(after) == 13_999 and state.items() <= after.items()
+    assert "set GRAPE_ARCHIVE" in grape("count", "db", "c", code=4)
+    with grapedb.open("db", archive=address) as db:
+        assert content(db) == after and db.verify()["problems"] == []
+
+
+def test_a_file_that_has_left_the_disk_never_expires():
+    with grapedb.open("db", archive="archive?disk=4MB&keep=100ms&interval=10ms") as db:
+        for first in range(0, 8000, 200):
+            add(db, first, 200, DIM)
+        db.flush()
+        state, last = content(db), spans("archive")[-1]["last"]["commit"]
+        wait_until(lambda: add(db, 0, 1, name="other") and spans("archive")[0]["first"]["commit"] > last)
+    with pytest.raises(grapedb.NotFoundError, match="only in its archive"):
+        grapedb.open("db", archive="elsewhere")
+    with grapedb.open("db", archive="archive") as db:
+        assert db.health()["archive"]["far_bytes"] > 4_000_000 and content(db) == state
+        db.backup("whole")
+    with grapedb.open("whole") as db:
+        assert content(db) == state

@@ -1,0 +1,80 @@
+"""Tests archives through the command and the server."""
+
+import json
+import os
+
+import grapedb
+from archive_support import add, commit_of, content, grape, spans
+from programs import built
+from server_support import Server, wait_until
+
+
+def test_a_wrong_deletion_is_undone_while_the_program_runs():
+    with grapedb.open("db", archive="archive") as db:
+        add(db, 0, 50).create_index("n", "integer")
+        add(db, 0, 5, name="other")
+        db.create_alias("current", "c")
+        db.flush()
+        commit, state = commit_of(db), content(db)
+        db.collection("c").delete(list(range(40)))
+        add(db, 5, 5, name="other")
+        restore = ("restore", "archive", "db", "--commit", commit)
+        assert "name a new directory" in grape(*restore, code=2)
+        assert "add --replace" in grape(*restore, "--collection", "c", code=5)
+        grape(*restore, "--collection", "missing", code=3)
+        grape(*restore, "--collection", "c", "--as", "before")
+        assert content(db, "before") == state and len(content(db)) == 10
+        assert grape(*restore, "--collection", "c", "--replace") == f"restored commit {commit}\n"
+        assert content(db, "current") == state and len(content(db, "other")) == 10
+    with grapedb.open("archive") as newest:
+        assert content(newest) == state
+
+
+def test_a_database_or_a_collection_is_restored_at_a_time():
+    with grapedb.open("db", archive="archive") as db:
+        add(db, 0, 5, name="other")
+        add(db, 0, 50)
+        state = content(db)
+    (span,) = spans("archive")
+    with grapedb.open("db", archive="archive") as db:
+        db.delete_collection("c")
+    assert span["first"]["time"] in grape("archive", "list", "archive")
+    grape("restore", "archive", "whole", "--at", span["last"]["time"])
+    grape("restore", "archive", "part", "--at", span["last"]["time"], "--collection", "c")
+    for path, names in (("whole", ["c", "other"]), ("part", ["c"])):
+        with grapedb.open(path) as db:
+            assert db.collections() == names and content(db) == state
+    assert "with its zone" in grape("restore", "archive", "new", "--at", "2027-01-31 14:30", code=4)
+    assert "the oldest moment" in grape("restore", "archive", "new", "--at=-10m", code=3)
+    assert "there is no archive" in grape("restore", "db", "new", code=3)
+    assert not os.path.exists("new")
+
+
+def test_commands_write_to_the_archive_and_read_from_it():
+    upsert = {"upsert_points": {"collection_name": "c", "points": [{"id": 7, "vector": [1, 2]}]}}
+    grape("create", "db", "c", "-d", 2, GRAPE_ARCHIVE="archive")
+    grape("request", "db", json.dumps(upsert), GRAPE_ARCHIVE="archive")
+    assert json.loads(grape("count", "archive", "c", "--json")) == {"count": 1}
+    assert "read" in grape("request", "archive", json.dumps(upsert), code=8)
+
+
+def test_one_server_writes_and_another_follows(folder):
+    os.mkdir("reader")
+    with Server(folder, "--archive", "archive?interval=10ms") as writer:
+        writer.fill()
+        wait_until(lambda: writer.metric("grape_archive_commit") >= 2)
+        assert writer.metric("grape_archive_sent_bytes_total") > 0 and writer.metric("grape_archive_failing") == 0
+        command = ["sh", "-c", f'shift; exec "$0" "{folder}/archive?follow=10ms" "$@"', built("GRAPE_SERVER")]
+        with Server(folder + "/reader", command=command) as reader:
+            assert reader.count() == 3
+            writer.fill("d", 5)
+            wait_until(lambda: reader.metric("grape_archive_commit") >= 4)
+            assert reader.count("d") == 5
+            assert reader.send("DELETE", "/collections/c").status == 403
+        os.rename("archive", "away")
+        open("archive", "w").close()
+        writer.fill("e")
+        wait_until(lambda: writer.metric("grape_archive_failing") and writer.metric("grape_archive_lag_seconds"))
+        os.remove("archive")
+        os.rename("away", "archive")
+        wait_until(lambda: writer.metric("grape_archive_commit") >= 6)
