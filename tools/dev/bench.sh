@@ -181,6 +181,19 @@ bench_application() {
     PYTHONPATH=$BUILD/python-release/bindings/python "$python" -B bench/application/run.py "$@"
 }
 
+install_archive_peers() {
+    "$1/bin/pip" install --quiet -r bench/archive/requirements.txt
+}
+
+# `./dev bench archive --points 1000000 --delay 30`
+bench_archive() {
+    local python
+    need_minio
+    build_package
+    python=$(peer_folder archive-peers install_archive_peers)
+    PYTHONPATH=$BUILD/python-release/bindings/python "$python" -B bench/archive/run.py "$@"
+}
+
 run_with_package() {
     build_package
     PYTHONPATH=$BUILD/python-release/bindings/python "$BUILD/python/bin/python" -B "$@"

@@ -54,6 +54,8 @@ usage: ./dev COMMAND [OPTION...]
   bench engine --out FILE.json
                        compare with other embedded databases: import, upserts, reads,
                        filtered search, updates, opening, memory, disk space
+  bench archive [--points N] [--delay MS] [--keep FOLDER]
+                       searches in an archive on S3, beside LanceDB, and the cost of archiving
   bench application [--points N] [--changed] [--peers NAME...] [--keep FOLDER]
                        measure the whole requests of a document search, beside other engines
   bench live [--points N...] [--peers zvec,lancedb,qdrant-edge] [--doubling] [--out FILE.json]
@@ -230,7 +232,7 @@ verb_bench() {
         shift
     fi
     [ "${1:-}" = -- ] && shift
-    if [[ $name =~ ^(application|cluster|data|deleting|encryption|large|live|multi|python|relevance|scaling|server|sqlite|streaming|tables|tenants|typos|url)$ ]]; then
+    if [[ $name =~ ^(application|archive|cluster|data|deleting|encryption|large|live|multi|python|relevance|scaling|server|sqlite|streaming|tables|tenants|typos|url)$ ]]; then
         "bench_$name" "$@"
         return
     fi
