@@ -430,6 +430,11 @@ std::vector<cluster::GroupId> World::revive_without(const std::set<NodeId>& lost
         for (const auto& [id, data] : machine.data) stored.applied[id] = data.durable.index;
         return stored;
     };
+    // A split may already have decided to go on, because of copies that are lost now.
+    for (const auto& [group, shard] : catalogue_->shards) {
+        if (shard.fork_index != 0 && has_copies(shard, shard.fork_index))
+            checked_children_.insert(group);
+    }
     std::vector<cluster::Remains> remains;
     for (auto& [id, machine] : machines_) {
         crash(id);
@@ -465,15 +470,19 @@ std::vector<cluster::GroupId> World::revive_without(const std::set<NodeId>& lost
     return gone;
 }
 
+bool World::has_copies(const cluster::Shard& child, uint64_t fork_index) {
+    const auto count = std::ranges::count_if(child.wanted, [&](cluster::ReplicaId each) {
+        return data_of(each, true).index >= fork_index &&
+               machines_.at(cluster::node_of(each)).disk.logs.contains(each);
+    });
+    return static_cast<size_t>(count) > child.wanted.size() / 2;
+}
+
 // When the parent first deletes points, they must be as safe as an acknowledged write.
 void World::check_child(cluster::GroupId child, uint64_t fork_index) {
     const cluster::Shard* shard = catalogue_->find_shard(child);
     if (shard == nullptr || !checked_children_.insert(child).second) return;
-    const auto count = std::ranges::count_if(shard->wanted, [&](cluster::ReplicaId each) {
-        return data_of(each, true).index >= fork_index &&
-               machines_.at(cluster::node_of(each)).disk.logs.contains(each);
-    });
-    require(static_cast<size_t>(count) > shard->wanted.size() / 2, "group ", child,
+    require(has_copies(*shard, fork_index), "group ", child,
             " has too few copies of the points that its parent deletes");
 }
 

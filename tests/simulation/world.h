@@ -146,6 +146,7 @@ class World {
     void make_halves(Machine& machine);
     void end_halves(Machine& machine, cluster::GroupId parent, const ShardData& data);
     void check_halves(const cluster::Catalogue& before, const cluster::Catalogue& now);
+    bool has_copies(const cluster::Shard& child, uint64_t fork_index);
     void check_child(cluster::GroupId child, uint64_t fork_index);
     void receive_copy(Machine& machine, cluster::ReplicaKey key, const ShardData& copy,
                       bool renews = false);
