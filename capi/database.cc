@@ -81,14 +81,24 @@ bool is_on_server(const char* path, const grape_open_options& given) {
     return path != nullptr && remote::is_url(path) && (given.flags & GRAPE_OPEN_IN_MEMORY) == 0;
 }
 
-// Only the process that has a shared database open sends its changes.
-Status check_owner_archives(shared::Session& session) {
+// Only the process that has a shared database open sends its changes. This handle may be the next.
+Status join_archive(shared::Session& session, const std::string& wanted) {
     OperationOf<CheckHealth> operation;
     shared::Stopper stopper(session);
-    GRAPE_TRY(session.run(operation, stopper));
+    if (Status asked = session.run(operation, stopper); !asked.ok())
+        return wanted.empty() ? Status() : asked;
     GRAPE_ASSIGN(const base::JsonValue report, base::parse_json(operation.call.report.bytes()));
-    if (report.find("archive") != nullptr) return {};
-    return Status::make_busy("archive: another handle has the database open without an archive");
+    const base::JsonValue* const archive = report.find("archive");
+    const base::JsonValue* const option = archive != nullptr ? archive->find("option") : nullptr;
+    const std::string used = option != nullptr ? option->as_string() : "";
+    const auto place_of = [](const std::string& text) {
+        const std::string place = text.substr(0, text.find('?'));
+        return place.substr(0, place.find_last_not_of('/') + 1);
+    };
+    if (wanted.empty()) session.inherit_archive(used);
+    if (wanted.empty() || place_of(wanted) == place_of(used)) return {};
+    return Status::make_busy("archive: another handle has the database open with ",
+                             used.empty() ? "none" : place_of(used));
 }
 
 Result<std::unique_ptr<shared::Session>> open_session(const char* path,
@@ -97,10 +107,10 @@ Result<std::unique_ptr<shared::Session>> open_session(const char* path,
     if (!is_on_server(path, given)) {
         GRAPE_ASSIGN(engine::OpenOptions options, engine_options(path, given));
         options.logger = log.logger();
+        const std::string archive = options.archive;
         GRAPE_ASSIGN(std::unique_ptr<shared::Session> session,
                      shared::Session::open(std::move(options), make_operation));
-        if (given.archive != nullptr && session->database() == nullptr)
-            GRAPE_TRY(check_owner_archives(*session));
+        if (session->database() == nullptr) GRAPE_TRY(join_archive(*session, archive));
         return session;
     }
     if (given.archive != nullptr)

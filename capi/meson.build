@@ -1,6 +1,5 @@
 # The C ABI, and the libraries libgrape.so and libgrape.a.
 capi_sources = files(
-  'archive.cc',
   'backup.cc', 'buffer.cc', 'callback_embedder.cc', 'changes.cc', 'closed_database.cc', 'completion_queue.cc',
   'database.cc', 'error.cc', 'handle.cc', 'health.cc',
   'make_operation.cc', 'message.cc', 'options.cc', 'register_embedder.cc', 'request.cc',

@@ -17,12 +17,12 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path += [str(ROOT / "bench/large"), str(ROOT / "tests/support")]
 
-import buckets  # type: ignore[import-not-found]  # noqa: E402
-import grapedb  # noqa: E402
-import relay  # noqa: E402
-import searchers  # noqa: E402
-from mixtures import DIM, Mixtures, recall  # type: ignore[import-not-found]  # noqa: E402
-from searchers import Search  # noqa: E402
+import buckets  # type: ignore[import-not-found]
+import grapedb
+import relay
+import searchers
+from mixtures import DIM, Mixtures, recall  # type: ignore[import-not-found]
+from searchers import Search
 
 Opener = Callable[[str], contextlib.AbstractContextManager[Search]]
 ROUNDS, FURTHER, RECALL_QUERIES, WRITE_ROUNDS = 7, 3, 60, 3

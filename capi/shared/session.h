@@ -32,6 +32,8 @@ class Session {
     Session& operator=(const Session&) = delete;
 
     base::Status run(Operation& operation, Stopper& stopper);
+    // For a later opening. Call it before other threads use the session.
+    void inherit_archive(const std::string& address) { options_.archive = address; }
     // Null unless the database is on a server.
     Link* link() const { return link_.get(); }
     // The database, or null while another process has it open.

@@ -1,6 +1,6 @@
 // ArchiveHandle: shows an archive as a read-only database. Each state is a DatabaseImpl of its own,
-// so a request sees one state from its beginning to its end. A follower opens the next state beside
-// the current one, and closes that when its requests and transactions have ended.
+// so a request sees one state from its beginning to its end. A follower opens the next state next
+// to the current one, and closes that when its requests and transactions have ended.
 //
 // Thread-safe, except for open() and close().
 #pragma once

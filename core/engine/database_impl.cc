@@ -56,8 +56,8 @@ bool DatabaseImpl::forked() const {
 
 Result<std::unique_ptr<DatabaseImpl>> DatabaseImpl::open(const OpenOptions& options,
                                                          archive::View* view) {
-    if (!options.archive.empty() && (options.path.empty() || options.path.is_read_only()))
-        return Status::make_invalid("archive: needs a database in a directory that can be written");
+    if (!options.archive.empty() && options.path.empty())
+        return Status::make_invalid("archive: not allowed for a database in memory");
     std::unique_ptr<DatabaseImpl> impl(new DatabaseImpl(options));
     GRAPE_TRY(impl->open_stores(view));
     GRAPE_TRY(impl->start());
@@ -131,6 +131,10 @@ Status DatabaseImpl::open_files(const storage::stores::StoreOptions& store) {
     storage::ScratchMemory::remove_leftovers(blobs.directory);
     if (options_.archive.empty()) {
         GRAPE_TRY(archive::Archiver::go_without(services_));
+    } else if (archive::kHasArchives && services_.is_read_only()) {
+        GRAPE_ASSIGN(const auto tier, archive::Archiver::only_read(services_, options_.archive));
+        blobs.far = tier;
+        if (tier != nullptr) fetcher_ = tier->fetcher();
     } else if (archive::kHasArchives) {
         GRAPE_ASSIGN(archiver_,
                      archive::Archiver::open(services_, options_.archive, store.database_id,

@@ -162,6 +162,7 @@ std::string Health::to_json() const {
     out.end_object();
     if (archive) {
         out.key("archive").begin_object().key("address").value(std::string_view(archive->address));
+        if (archive->writes) out.key("option").value(std::string_view(archive->option));
         out.key("commit").value(archive->commit).key("lag_ms").value(archive->lag_ms);
         out.key("sent_bytes").value(archive->sent_bytes).key("far_bytes").value(archive->far_bytes);
         out.end_object();

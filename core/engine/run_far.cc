@@ -12,6 +12,10 @@ Result<reply::ReplyBody> DatabaseImpl::run_with_far_files(const request::Request
     const storage::archive::Fetcher::Scope scope(*fetcher_, [stop] { return stop.check_now(); });
     static_cast<void>(fetcher_->take_failure());
     Result<reply::ReplyBody> body = run_if_allowed(request, stop);
+    // Damage may have been repaired in the archive, and erased data must leave the disk.
+    if (body.status().code() == base::Code::corrupt ||
+        std::holds_alternative<request::EraseDeleted>(request.body))
+        fetcher_->clear_cache();
     if (is_read(request)) GRAPE_TRY(fetcher_->take_failure());
     return body;
 }

@@ -150,10 +150,18 @@ Status Fetcher::fetch(std::span<const Read> reads) {
         const MutexLock lock(mutex_);
         own = reader().stop;
     }
-    Status status = store_->read(ranges, [&]() -> Status {
+    const objects::Stop stop = [&]() -> Status {
         GRAPE_TRY(objects::check(stop_));
         return objects::check(own);
-    });
+    };
+    Status status = store_->read(ranges, stop);
+    if (status.code() == base::Code::not_found) {
+        // A disk that is not mounted has no head either. It may have just come back.
+        status = store_->get(kHeadName, stop).status();
+        if (status.code() == base::Code::not_found)
+            status = Status::make_io(store_->address(), ": there is no archive any more");
+        if (status.ok()) status = store_->read(ranges, stop);
+    }
     if (status.code() == base::Code::not_found) {
         return Status::make_corrupt(status.message(),
                                     "; the archive is damaged, or this state has expired");

@@ -53,6 +53,9 @@ class Fetcher {
     base::Result<std::vector<std::string>> read_whole(std::span<const Object> all);
     // Returns the failure of the store that the calling thread has met since the last call, if any.
     base::Status take_failure();
+    void clear_cache() {
+        if (cache_ != nullptr) cache_->clear();
+    }
     // For storage/blobs. `self` is this object.
     static std::shared_ptr<const blobs::FarFile> open(std::shared_ptr<Fetcher> self,
                                                       const Object& object);

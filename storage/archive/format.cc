@@ -159,7 +159,7 @@ std::string encode_head(const Head& head) {
         append_numbers(out, {change.last.commit, change.last.wall_ms, change.raw_bytes});
     }
     append_numbers(out, {head.oldest_sequence, head.session, head.batch, uint64_t{head.needs_state},
-                         head.key_check, head.sealed_key.size()});
+                         head.keep_ms, head.key_check, head.sealed_key.size()});
     out += head.sealed_key;
     base::append_le(out, base::checksum(out));
     return out;
@@ -175,13 +175,8 @@ Result<Head> decode_head(std::string_view bytes) {
         return Status::make_unsupported("unsupported format ", version,
                                         " (this library reads format ", kHeadVersion, ")");
     }
-    Head out{read_period(in),
-             in.varint(),
-             in.varint(),
-             in.varint(),
-             in.varint() != 0,
-             in.varint(),
-             std::string(in.bytes(in.varint()))};
+    Head out{read_period(in),  in.varint(), in.varint(), in.varint(),
+             in.varint() != 0, in.varint(), in.varint(), std::string(in.bytes(in.varint()))};
     if (!in.done()) return Status::make_corrupt("the object is malformed");
     return out;
 }
@@ -237,7 +232,7 @@ Result<std::string> BlockCodec::decode(std::string_view stored, uint64_t offset)
         if (!opened.ok()) return opened.with_context(name_);
         body = decrypted;
     }
-    const auto size = base::load_le<uint32_t>(body.data());
+    const auto size = base::load_le<uint32_t>(base::as_bytes(body).data());
     body.remove_prefix(kSizeBytes);
     if (size == body.size()) return std::string(body);
     constexpr uint64_t kRatioMax = 255;  // of LZ4

@@ -87,6 +87,7 @@ struct Head {
     // The opening of the database that writes, and the last batch that the archive has from it.
     uint64_t session = 0, batch = 0;
     bool needs_state = false;  // the next batch is lost, so a new period must have all keys
+    uint64_t keep_ms = 0;      // for a writer that names no time
     uint64_t key_check = 0;    // 0: not encrypted
     std::string sealed_key;    // the key of the store, under the master key
 };

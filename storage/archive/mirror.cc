@@ -15,7 +15,7 @@ Result<std::unique_ptr<Mirror>> Mirror::open(const std::string& folder,
                                              std::shared_ptr<objects::ObjectStore> source) {
     const std::string own = base::cat(folder, "/copy-", base::checksum(source->address()));
     auto mirror = std::make_unique<Mirror>();
-    GRAPE_ASSIGN(mirror->lock_, lock_folder(own));
+    GRAPE_TRY(mirror->lock_.take(own));
     objects::remove_unfinished_uploads(own);
     mirror->source_ = std::move(source);
     mirror->copy_ = objects::make_folder_store(own);

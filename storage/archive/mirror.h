@@ -30,7 +30,7 @@ class Mirror {
     base::Status fetch(std::span<const Object> all, const objects::Stop& stop,
                        const std::function<base::Status(const Object&)>& check);
 
-    base::File lock_;
+    objects::FolderLock lock_;
     std::shared_ptr<objects::ObjectStore> source_, copy_;
     std::set<std::string> present_, needed_;
 };

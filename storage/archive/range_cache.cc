@@ -2,10 +2,8 @@
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
 
 #include "core/base/checksum.h"
-#include "storage/objects/folder_store.h"
 
 namespace grape::storage::archive {
 
@@ -42,18 +40,6 @@ struct RangeCache::Part {
     }
 };
 
-Result<File> lock_folder(const base::Path& folder) {
-    const base::Path path = folder / "LOCK";
-    GRAPE_TRY(objects::make_folders(folder));
-    Result<File> file = File::open(path, File::Mode::create, nullptr);
-    if (!file.ok() && base::exists(path)) file = File::open(path, File::Mode::change, nullptr);
-    GRAPE_TRY(file.status());
-    const int error = file->lock(base::system::Lock::exclusive, {0, 1});
-    if (error == EAGAIN) return Status::make_busy(folder, ": in use by another handle");
-    if (error != 0) return base::errno_status(error, "lock", path.text());
-    return file;
-}
-
 RangeCache::RangeCache(uint64_t bytes_max)
     : bytes_max_(bytes_max),
       part_bytes_(std::max(bytes_max / kParts, kExtentBytesMax + kExtentHeaderBytes)) {}
@@ -63,11 +49,11 @@ RangeCache::~RangeCache() = default;
 Result<std::unique_ptr<RangeCache>> RangeCache::open(const base::Path& folder, uint64_t bytes_max) {
     constexpr int kHandlesMax = 64;
     auto cache = std::make_unique<RangeCache>(bytes_max);
-    for (int number = 1; !cache->lock_.is_open(); ++number) {
+    for (int number = 1;; ++number) {
         cache->folder_ = folder / base::cat("ranges-", number);
-        Result<File> lock = lock_folder(cache->folder_);
-        if (lock.status().code() == base::Code::busy && number < kHandlesMax) continue;
-        GRAPE_ASSIGN(cache->lock_, std::move(lock));
+        const Status locked = cache->lock_.take(cache->folder_);
+        if (locked.ok()) break;
+        if (locked.code() != base::Code::busy || number == kHandlesMax) return locked;
     }
     GRAPE_TRY(cache->load());
     return cache;
@@ -176,6 +162,11 @@ void RangeCache::add(uint64_t object, uint64_t offset, base::Bytes bytes) {
         bytes = bytes.subspan(static_cast<size_t>(size));
         offset += size;
     }
+}
+
+void RangeCache::clear() {
+    const MutexLock lock(mutex_);
+    drop_old_parts(bytes_max_ + 1);
 }
 
 void RangeCache::drop_old_parts(uint64_t more_bytes) {

@@ -15,6 +15,7 @@
 
 #include "core/base/file.h"
 #include "core/base/mutex.h"
+#include "storage/objects/folder_store.h"
 
 namespace grape::storage::archive {
 
@@ -31,6 +32,7 @@ class RangeCache {
     // Returns false unless it has all bytes.
     bool read(uint64_t object, uint64_t offset, base::MutableBytes out) GRAPE_EXCLUDES(mutex_);
     void add(uint64_t object, uint64_t offset, base::Bytes bytes) GRAPE_EXCLUDES(mutex_);
+    void clear() GRAPE_EXCLUDES(mutex_);
 
   private:
     struct Part;
@@ -50,14 +52,11 @@ class RangeCache {
 
     const uint64_t bytes_max_, part_bytes_;
     base::Path folder_;  // empty: in memory
-    base::File lock_;
+    objects::FolderLock lock_;
     mutable base::Mutex mutex_;
     std::deque<std::shared_ptr<Part>> parts_ GRAPE_GUARDED_BY(mutex_);  // the oldest first
     Extents extents_ GRAPE_GUARDED_BY(mutex_);
     uint64_t last_part_ GRAPE_GUARDED_BY(mutex_) = 0;
 };
-
-// Locks the file `LOCK` of a folder, which it creates. Returns Code::busy if that is in use.
-base::Result<base::File> lock_folder(const base::Path& folder);
 
 }  // namespace grape::storage::archive

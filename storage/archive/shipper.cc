@@ -69,6 +69,49 @@ Status Shipper::check_is_empty() const {
                                 ": the object is missing; empty the archive, or use another one");
 }
 
+// The files may have left the disk for another archive, or have expired under another writer. A new
+// state would name them, and at last replace all intact moments.
+Status Shipper::check_far_objects() const {
+    for (const Object& each :
+         options_.far_objects ? options_.far_objects() : std::vector<Object>()) {
+        const auto named = blobs_.find(each.tag);
+        if (named != blobs_.end() && named->second.sequence == each.sequence) continue;
+        const Result<std::string> end = read_end(each);
+        if (end.status().code() != base::Code::corrupt) {
+            GRAPE_TRY(end.status());
+            continue;
+        }
+        return Status::make_not_found(
+            store_->address(), ": lacks ", each.name(), ", which has left ",
+            "the disk; name the archive that has it, or restore from this one");
+    }
+    return {};
+}
+
+// The footer of a blob has its checksum.
+Result<std::string> Shipper::read_end(const Object& blob) const {
+    std::string end(
+        static_cast<size_t>(std::min<uint64_t>(blob.size_bytes, blobs::kBlobFooterBytes)), '\0');
+    GRAPE_TRY(fetcher_->read({blob, blob.size_bytes - end.size(), base::as_mutable_bytes(end)}));
+    return end;
+}
+
+Status Shipper::make_sure_of(const Object& blob) {
+    const Result<std::string> far = read_end(blob);
+    if (far.status().code() != base::Code::corrupt) GRAPE_TRY(far.status());
+    if (far.ok()) {
+        GRAPE_ASSIGN(
+            const base::File file,
+            open_local(options_.files /
+                       blobs::blob_file_name(blob.file_number, static_cast<BlobKind>(blob.kind))));
+        std::string own(far->size(), '\0');
+        GRAPE_TRY(file.read_at(blob.size_bytes - own.size(), base::as_mutable_bytes(own)));
+        if (own == *far) return {};
+    }
+    blobs_.erase(blob.tag);
+    return send_blob(blob);
+}
+
 // A store that ignores conditions would let two writers destroy the archive. The head would not
 // change in it.
 Status Shipper::check_conditions() {
@@ -102,6 +145,7 @@ Status Shipper::claim() {
     GRAPE_ASSIGN(const uint64_t key_check, key_check_of(options_.keys.get()));
     Result<StoredHead> found = read_head(*store_, stop_);
     const bool is_new = found.status().code() == base::Code::not_found;
+    if (is_new && has_claimed_) return Status::make_io(found.status().message(), " any more");
     if (is_new) {
         GRAPE_TRY(check_is_empty());
         found = StoredHead();
@@ -111,12 +155,15 @@ Status Shipper::claim() {
     Head next = found->head;
     const Status loaded = load_objects(next);
     if (loaded.code() != base::Code::corrupt) GRAPE_TRY(loaded);
+    if (!has_claimed_) GRAPE_TRY(check_far_objects());
     if (is_new || !loaded.ok() || !journal_->has_written(next.session, next.batch)) {
         next.needs_state = true;
         next.batch = 0;
     }
     next.session = journal_->session();
     next.key_check = key_check;
+    if (options_.keep_ms != 0) next.keep_ms = options_.keep_ms;
+    if (next.keep_ms == 0) next.keep_ms = kKeepMs;
     if (options_.keys != nullptr) {
         GRAPE_ASSIGN(next.sealed_key, options_.keys->seal());
     }

@@ -17,12 +17,15 @@
 
 namespace grape::storage::archive {
 
+inline constexpr uint64_t kKeepMs = 7 * 24 * 3'600'000;  // by default
+
 struct ShipperOptions {
     base::Path files;  // the database's folder
     uint64_t database_id = 0;
     std::shared_ptr<const crypto::Keyring> keys = nullptr;
     const base::Clock* clock = &base::Clock::system();
     bool takes_over = false;  // replaces another writer at the first claim
+    uint64_t keep_ms = 0;     // 0: as the head says
     // Returns the files that are only in the archive. May be empty.
     std::function<std::vector<Object>()> far_objects = nullptr;
     // A period ends at either limit, because a reader loads all of its changes.
@@ -41,6 +44,8 @@ class Shipper {
     base::Status ship();
     // Ends the period, if it has changes. With `is_full`, no deleted value stays in its tables.
     base::Status end_period(bool is_full = false);
+    // Sends a blob of the head again if the archive has lost it.
+    base::Status make_sure_of(const Object& blob);
     // Tells readers that the periods before this one are gone.
     base::Status set_oldest(uint64_t sequence);
 
@@ -56,6 +61,8 @@ class Shipper {
 
     base::Status check_owner(const Head& head, uint64_t key_check) const;
     base::Status check_is_empty() const;
+    base::Status check_far_objects() const;
+    base::Result<std::string> read_end(const Object& blob) const;
     base::Status check_conditions();
     base::Status load_objects(const Head& head);
     base::Status replace_head(Head next);

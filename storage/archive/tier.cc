@@ -145,7 +145,7 @@ Status Tier::evict(const Object& object, BlobStore& blobs) {
 }
 
 Status Tier::shrink(const ObjectsByKey& archived, uint64_t bytes_max, uint64_t small_bytes,
-                    BlobStore& blobs) {
+                    BlobStore& blobs, const std::function<Status(const Object&)>& make_sure_of) {
     GRAPE_ASSIGN(uint64_t bytes, folder_bytes(files_));
     if (bytes <= bytes_max) return {};
     std::map<std::tuple<bool, bool, uint64_t, uint64_t>, Object> in_order;
@@ -165,6 +165,8 @@ Status Tier::shrink(const ObjectsByKey& archived, uint64_t bytes_max, uint64_t s
     for (auto each = in_order.begin(); each != in_order.end() && bytes > bytes_max; ++each) {
         const Object& object = each->second;
         if (!base::exists(blob_path(files_, object))) continue;
+        const Status is_safe = make_sure_of(object);
+        if (base::exists(blob_path(files_, object))) GRAPE_TRY(is_safe);  // or else it was deleted
         GRAPE_TRY(evict(object, blobs));
         bytes -= std::min(bytes, object.size_bytes);
     }

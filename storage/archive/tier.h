@@ -27,13 +27,15 @@ class Tier final : public blobs::FarFiles {
     std::vector<uint64_t> list() const override;
     base::Status remove(uint64_t file_number) override;
 
+    const std::shared_ptr<Fetcher>& fetcher() const { return fetcher_; }
     // The objects that must not expire.
     std::vector<Object> objects() const;
     // Gives up archived files until the folder has at most `bytes_max`. Vectors and payloads go
     // before indexes, and among them the least recently used ones. Files below `small_bytes` come
-    // last, because they will soon be joined.
+    // last, because they will soon be joined. A file leaves only if `make_sure_of` succeeds.
     base::Status shrink(const ObjectsByKey& archived, uint64_t bytes_max, uint64_t small_bytes,
-                        BlobStore& blobs);
+                        BlobStore& blobs,
+                        const std::function<base::Status(const Object&)>& make_sure_of);
 
   private:
     struct Far {

@@ -1,10 +1,12 @@
 #include "storage/objects/folder_store.h"
 
 #include <algorithm>
+#include <cerrno>
 
 #include "core/base/checksum.h"
 #include "core/base/file.h"
 #include "core/base/random.h"
+#include "core/base/system/process.h"
 
 namespace grape::storage::objects {
 
@@ -109,7 +111,10 @@ class FolderStore final : public ObjectStore {
     }
     Result<std::string> replace(const std::string& name, std::string_view bytes,
                                 const std::string& version, const Stop& stop) override {
-        GRAPE_ASSIGN(const File lock, take_lock());
+        FolderLock lock;
+        const Status locked = lock.take(top_, kLockName);
+        GRAPE_TRY(locked.code() == base::Code::busy ? Status::make_conflict(locked.message())
+                                                    : locked);
         const Result<Versioned> old = get(name, stop);
         if (old.status().code() != base::Code::not_found) GRAPE_TRY(old.status());
         if (version != (old.ok() ? old->version : ""))
@@ -129,22 +134,32 @@ class FolderStore final : public ObjectStore {
     Result<File> open(const std::string& name) const {
         return File::open((top_ / name).read_only(), File::Mode::read, nullptr);
     }
-    Result<File> take_lock() const {
-        const Path path = top_ / kLockName;
-        GRAPE_TRY(make_folders(top_));
-        Result<File> file = File::open(path, File::Mode::change, nullptr);
-        if (file.status().code() == base::Code::not_found)
-            file = File::open(path, File::Mode::create, nullptr);
-        GRAPE_TRY(file.status());
-        if (const int error = file->lock(base::system::Lock::exclusive, {0, 1}))
-            return base::errno_status(error, "lock", path.text());
-        return file;
-    }
 
     const Path top_;
 };
 
 }  // namespace
+
+// Closing is not enough, because a forked child has the file open too.
+FolderLock::~FolderLock() {
+    if (file_.is_open() && process_ == base::system::process_id())
+        file_.lock(base::system::Lock::none, {0, 1});
+}
+
+Status FolderLock::take(const Path& folder, std::string_view name) {
+    const Path path = folder / name;
+    GRAPE_TRY(make_folders(folder));
+    Result<File> file = File::open(path, File::Mode::change, nullptr);
+    if (!file.ok()) file = File::open(path, File::Mode::create, nullptr);
+    if (!file.ok() && base::exists(path)) file = File::open(path, File::Mode::change, nullptr);
+    GRAPE_TRY(file.status());
+    const int error = file->lock(base::system::Lock::exclusive, {0, 1});
+    if (error == EAGAIN) return Status::make_busy(folder, ": in use by another handle");
+    if (error != 0) return base::errno_status(error, "lock", path.text());
+    file_ = std::move(file).value();
+    process_ = base::system::process_id();
+    return {};
+}
 
 std::shared_ptr<ObjectStore> make_folder_store(const std::string& folder) {
     return std::make_shared<FolderStore>(folder);

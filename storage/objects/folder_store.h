@@ -4,7 +4,7 @@
 #include <memory>
 #include <string>
 
-#include "core/base/path.h"
+#include "core/base/file.h"
 #include "storage/objects/object_store.h"
 
 namespace grape::storage::objects {
@@ -15,5 +15,21 @@ std::shared_ptr<ObjectStore> make_folder_store(const std::string& folder);
 void remove_unfinished_uploads(const std::string& folder);
 // Creates a folder with its parents.
 base::Status make_folders(const base::Path& folder);
+
+// An exclusive lock on a file in a folder. It creates both.
+class FolderLock {
+  public:
+    FolderLock() = default;
+    ~FolderLock();
+    FolderLock(const FolderLock&) = delete;
+    FolderLock& operator=(const FolderLock&) = delete;
+
+    // Returns Code::busy if another handle has it.
+    base::Status take(const base::Path& folder, std::string_view name = "LOCK");
+
+  private:
+    base::File file_;
+    int process_ = 0;
+};
 
 }  // namespace grape::storage::objects

@@ -75,7 +75,7 @@ class BucketUpload final : public Upload {
         const std::string body =
             cat("<CompleteMultipartUpload>", list_, "</CompleteMultipartUpload>");
         Exchange complete{"POST", name_, query_, {{"content-type", "application/xml"}}, body};
-        const Status completed = exchanger_.run({&complete, 1}, stop_);
+        Status completed = exchanger_.run({&complete, 1}, stop_);
         // If an earlier attempt has succeeded, the store no longer knows the upload.
         if (!completed.ok() && (complete.response.status != 404 || !is_stored())) return completed;
         query_.clear();

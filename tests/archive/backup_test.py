@@ -185,3 +185,24 @@ def test_a_bad_address_is_refused(address, cause):
         grapedb.open("db", archive=address)
     assert set(os.listdir()) <= {"db"}
     grapedb.open("db").close()
+
+
+def test_a_writer_that_names_no_time_keeps_that_of_the_archive():
+    with grapedb.open("db", archive="archive?keep=50ms") as db:
+        add(db, 0, 5)
+    with grapedb.open("db", archive="archive?interval=1ms") as db:
+        wait_until(lambda: add(db, 0, 1) and spans("archive")[0]["first"]["commit"] > 2)
+
+
+def test_the_next_owner_of_a_shared_database_continues_the_archive():
+    owner = grapedb.open("db", archive="archive")
+    with grapedb.open("db") as other:
+        with pytest.raises(grapedb.BusyError, match=r"open with /.*/archive$"):
+            grapedb.open("db", archive="elsewhere")
+        add(owner, 0, 5)
+        owner.close()
+        add(other, 5, 5)
+        other.flush()
+        assert len(state_of("archive")) == 10
+    with grapedb.open("db"), pytest.raises(grapedb.BusyError, match="open with none"):
+        grapedb.open("db", archive="archive")

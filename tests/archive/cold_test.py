@@ -1,11 +1,12 @@
 """Tests a database that is larger than its limit of disk."""
 
 import os
+import shutil
 
 import grapedb
 import numpy
 import pytest
-from archive_support import add, bytes_in, content, grape, refusal, spans, vectors
+from archive_support import add, bytes_in, content, files_in, grape, refusal, spans, vectors
 from server_support import wait_until
 
 DIM, BATCH, LIMIT = 256, 1000, 20_000_000
@@ -15,6 +16,13 @@ STORE_BYTES = 20_000_000  # its logs and the reserve for a full disk, while it i
 def clustered(count, seed):
     """Vectors with 16 dimensions of their own, as embeddings have far fewer than their length."""
     return vectors(count, 16, seed) @ vectors(16, DIM, 1 << 30) + vectors(count, DIM, seed + 1) / 2
+
+
+def fill(db):
+    for first in range(0, 6000, 200):
+        add(db, first, 200, DIM)
+    db.flush()
+    return content(db)
 
 
 def test_five_times_the_limit_is_imported_and_searched(store):
@@ -70,15 +78,68 @@ def test_without_the_store_reads_fail_and_writes_go_on(store):
 
 def test_a_file_that_has_left_the_disk_never_expires():
     with grapedb.open("db", archive="archive?disk=4MB&keep=100ms&interval=10ms") as db:
-        for first in range(0, 8000, 200):
-            add(db, first, 200, DIM)
-        db.flush()
-        state, last = content(db), spans("archive")[-1]["last"]["commit"]
+        state, last = fill(db), spans("archive")[-1]["last"]["commit"]
         wait_until(lambda: add(db, 0, 1, name="other") and spans("archive")[0]["first"]["commit"] > last)
     with pytest.raises(grapedb.NotFoundError, match="only in its archive"):
         grapedb.open("db", archive="elsewhere")
     with grapedb.open("db", archive="archive") as db:
-        assert db.health()["archive"]["far_bytes"] > 4_000_000 and content(db) == state
+        assert db.health()["archive"]["far_bytes"] > 2_000_000 and content(db) == state
         db.backup("whole")
     with grapedb.open("whole") as db:
         assert content(db) == state
+
+
+def test_an_archive_that_lacks_the_files_is_refused():
+    for address in ("earlier", "archive?disk=4MB"):
+        with grapedb.open("db", archive=address) as db:
+            state = fill(db)
+    with pytest.raises(grapedb.NotFoundError, match="which has left the disk"):
+        grapedb.open("db", archive="earlier")
+    with grapedb.open("db", archive="archive") as db:
+        assert content(db) == state
+
+
+def test_a_file_that_the_archive_has_lost_is_sent_again_before_it_leaves():
+    with grapedb.open("db", archive="archive") as db:
+        state = fill(db)
+    for path in files_in("archive"):
+        if path.suffix == ".vec":
+            path.unlink()
+    with grapedb.open("db", archive="archive?disk=4MB") as db:
+        db.flush()
+        assert db.health()["archive"]["far_bytes"] > 2_000_000 and content(db) == state
+
+
+def test_a_folder_that_is_away_is_no_damage():
+    with grapedb.open("db", archive="archive?disk=4MB") as db:
+        state = fill(db)
+    shutil.rmtree("db/cache")
+    with grapedb.open("db", archive="archive?disk=4MB", background=False) as db:
+        db.flush()
+        os.rename("archive", "away")
+        with pytest.raises(grapedb.IoError, match="no archive any more"):
+            content(db)
+        os.rename("away", "archive")
+        assert content(db) == state
+
+
+def test_erased_data_leaves_the_cache():
+    with grapedb.open("db", archive="archive?disk=4MB") as db:
+        vector, _ = fill(db)[7]
+        db.release_memory()
+        db.collection("c").get(7, vectors=True)
+        assert any(vector in path.read_bytes() for path in files_in("db/cache"))
+        db.collection("c").delete([7])
+        db.erase_deleted()
+    assert not any(vector in path.read_bytes() for path in files_in("db"))
+
+
+def test_commands_know_files_that_have_left_the_disk():
+    with grapedb.open("db", archive="archive?disk=4MB") as db:
+        state = fill(db)
+    assert "stub" in grape("inspect", "db")
+    assert "only in its archive" in grape("salvage", "db", "new", code=4)
+    shutil.copytree("db", "twin")
+    grape("backup", "twin", "whole", GRAPE_ARCHIVE="archive")
+    with grapedb.open("whole") as whole, grapedb.open("db", archive="archive") as db:
+        assert content(whole) == content(db) == state

@@ -2,6 +2,7 @@
 
 import json
 import os
+import time
 
 import grapedb
 from archive_support import add, commit_of, content, grape, spans
@@ -78,3 +79,20 @@ def test_one_server_writes_and_another_follows(folder):
         os.remove("archive")
         os.rename("away", "archive")
         wait_until(lambda: writer.metric("grape_archive_commit") >= 6)
+
+
+def test_a_relative_time_before_a_take_over_gives_the_old_data():
+    with grapedb.open("db", archive="archive") as db:
+        add(db, 0, 1)
+        db.flush()
+        first = commit_of(db)
+        add(db, 1, 1)
+    written = time.time()
+    time.sleep(1)
+    grape("restore", "archive?keep=30d", "next", "--commit", first, "--take-over")
+    with grapedb.open("next", archive="archive") as db:
+        add(db, 100, 1)
+        db.flush()
+        ago = f"--at=-{int(1000 * (time.time() - written))}ms"
+        grape("restore", "archive", "next", ago, "--collection", "c", "--as", "old")
+        assert sorted(content(db, "old")) == [0, 1]

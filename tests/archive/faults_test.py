@@ -71,7 +71,7 @@ def test_each_listed_moment_is_a_state_of_the_model(store):
     follower = threading.Thread(target=follow, args=(direct, seed, is_done, seen), daemon=True)
     follower.start()
     store.answer, acknowledged, moments = unreliable(store, random.Random(seed), late), 0, 0
-    for _ in range(int(os.environ.get("GRAPE_ROUNDS", 4))):
+    for _ in range(int(os.environ.get("GRAPE_ROUNDS", "4"))):
         acknowledged = max(acknowledged, write_until_killed(address, seed, rng))
         time.sleep(0.3)
         while late:

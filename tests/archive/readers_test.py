@@ -1,7 +1,10 @@
 """Tests archives that are opened for reading from a web server: caches, followers and copies."""
 
 import functools
+import multiprocessing
+import os
 import threading
+import time
 
 import grapedb
 import numpy
@@ -131,3 +134,39 @@ def test_a_copy_gets_changes_and_works_offline():
             db.flush()
             web.answer = functools.partial(static_file, "archive", True)
             wait_until(lambda: device.collections() == [] and bytes_in("copy") < 1_000_000)
+
+
+def test_a_missing_folder_does_not_become_a_database():
+    with grapedb.open("db", archive="archive") as db:
+        add(db, 0, 5)
+    grapedb.open("archive?copy=copy&keep=30d").close()
+    os.rename("archive", "away")
+    with grapedb.open("archive?copy=copy") as device:
+        assert len(content(device)) == 5
+    with pytest.raises(grapedb.NotFoundError, match="there is no archive"):
+        grapedb.open("archive?follow=1s")
+    assert sorted(os.listdir()) == ["away", "copy", "db"]
+
+
+def test_damage_does_not_stay_in_the_cache():
+    with grapedb.open("db", archive="archive") as db:
+        add(db, 0, 3000, 128)
+        db.flush()
+        state = content(db)
+    (path,) = (each for each in files_in("archive") if each.suffix == ".vec")
+    intact = path.read_bytes()
+    path.write_bytes(intact[:500_000] + bytes(8) + intact[500_008:])
+    with grapedb.open("archive?cache=cache") as db:
+        with pytest.raises(grapedb.CorruptError):
+            content(db)
+        path.write_bytes(intact)
+        assert content(db) == state
+
+
+def test_a_forked_child_keeps_no_lock():
+    grapedb.open("db", archive="archive").close()
+    with grapedb.open("archive?copy=copy"):
+        child = multiprocessing.get_context("fork").Process(target=time.sleep, args=(60,), daemon=True)
+        child.start()
+    grapedb.open("archive?copy=copy").close()
+    child.kill()

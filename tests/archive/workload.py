@@ -12,7 +12,7 @@ DIM, IDS, COUNTER = 256, 5000, 1 << 40
 def step_of(seed, number):
     """Returns the points that a step writes, and the ids that it then deletes."""
     rng = random.Random(f"{seed} {number}")
-    ids = rng.sample(range(IDS), rng.choice([1, 10, 400])) + [COUNTER]
+    ids = [*rng.sample(range(IDS), rng.choice([1, 10, 400])), COUNTER]
     points = [(i, vector, {"step": number}) for i, vector in zip(ids, vectors(len(ids), DIM, number), strict=True)]
     return points, rng.sample(range(IDS), 20)
 

@@ -6,19 +6,17 @@ The variable GRAPE_PROGRAM names the program `grape`.
 import contextlib
 import email.utils
 import hashlib
-import http.client
 import json
 import os
 import random
 import resource
-import socket
 import subprocess
 import time
 
 import buckets
 import pytest
 from programs import built
-from server_support import ROOT, Server, wait_until
+from server_support import Server, wait_until
 
 POINT = {"points": [{"id": 9, "vector": [1, 1]}]}
 

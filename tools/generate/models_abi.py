@@ -13,7 +13,7 @@ RUST_TYPES = {"char": "c_char", "void": "c_void", "float": "f32", "size_t": "usi
               "uint32_t": "u32", "uint64_t": "u64"}
 # Enumerators have no type in C. In Rust, they have that of the parameter that takes them, by the first of their enum.
 ENUM_TYPES = {"GRAPE_OK": "grape_status", "GRAPE_OPEN_MUST_EXIST": "u64", "GRAPE_IF_NOT_EXISTS": "u32",
-              "GRAPE_JSON": "u32", "GRAPE_F32": "u32"}
+              "GRAPE_JSON": "u32", "GRAPE_F32": "u32", "GRAPE_ARCHIVE_VERIFY": "u64"}
 COPIED = ("grape_error", "grape_blob")
 # Names that do not follow from those in C, and the built-in base classes of Python's exceptions.
 NAMES = {"NOMEM": "NoMemory", "READONLY": "ReadOnly"}

@@ -959,7 +959,7 @@ GRAPE_API GRAPE_CHECKED grape_status grape_salvage(const char* path, const char*
                                                    const char* key, grape_buffer* report,
                                                    grape_error* error) GRAPE_NOEXCEPT;
 
-#define GRAPE_ARCHIVE_VERIFY 1u /* read and check all objects */
+enum { GRAPE_ARCHIVE_VERIFY = 1 /* read and check all objects */ };
 
 /** Lists the moments that an archive can restore. To restore one, open it with grape_open() and
  *  call grape_backup(). Damage is not an error of this call; the report lists it.

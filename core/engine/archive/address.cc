@@ -145,6 +145,9 @@ Status read_parameters(std::string_view text, Address::Use use, uint64_t now_ms,
             return Status::make_invalid("the parameter '", name, "' must have one value");
         Result<bool> is_known =
             writes ? set_for_writer(name, value, out) : set_for_reader(name, value, now_ms, out);
+        // So that one address serves both.
+        if (Address unused; is_known.ok() && !*is_known && !writes)
+            is_known = set_for_writer(name, value, unused);
         if (is_known.ok() && !*is_known && bucket != nullptr)
             is_known = set_for_bucket(name, value, *bucket);
         GRAPE_TRY(is_known.status());
@@ -155,8 +158,8 @@ Status read_parameters(std::string_view text, Address::Use use, uint64_t now_ms,
                    : "reading are at, commit, follow, cache, cache_size, copy",
             bucket != nullptr ? ", endpoint, region, addressing, checksum" : "");
     }
-    if (!!out.wish.commit + !!out.wish.wall_ms + (out.follow_ms != 0 || !out.copy.empty()) > 1)
-        return Status::make_invalid("at and commit exclude each other, follow and copy");
+    if (!out.wish.is_newest() && (out.follow_ms != 0 || !out.copy.empty()))
+        return Status::make_invalid("at and commit exclude follow and copy");
     if (!out.copy.empty() && (!out.cache.empty() || out.cache_bytes_max != 0))
         return Status::make_invalid("a copy needs no cache");
     return {};
@@ -217,8 +220,18 @@ bool names_archive(std::string_view path) {
     if (path.starts_with(kS3Scheme) || path.starts_with("archive+http://") ||
         path.starts_with("archive+https://"))
         return true;
-    const std::string place(path.substr(0, path.find('?')));
-    return !place.empty() && base::exists(base::Path(place) / storage::archive::kHeadName) &&
+    std::string_view rest = path;
+    const std::string place(base::take_until('?', rest));
+    // A folder that is missing for now must not become a database.
+    bool has_parameter = false;
+    while (!rest.empty() && !has_parameter) {
+        const std::string_view each = base::take_until('&', rest);
+        for (const char* const name :
+             {"at=", "commit=", "follow=", "cache=", "cache_size=", "copy="})
+            has_parameter = has_parameter || each.starts_with(name);
+    }
+    return !place.empty() &&
+           (has_parameter || base::exists(base::Path(place) / storage::archive::kHeadName)) &&
            !base::exists(base::Path(std::string(path)) / "GRAPE");
 }
 

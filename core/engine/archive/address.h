@@ -24,7 +24,8 @@ struct Address {
     std::shared_ptr<storage::objects::ObjectStore> store;
     std::string folder;  // absolute; empty unless the store is one
     // For writing.
-    uint64_t interval_ms = 1000, keep_ms = 7 * 24 * 3'600'000;
+    uint64_t interval_ms = 1000;
+    uint64_t keep_ms = 0;         // 0: as before
     uint64_t disk_bytes_max = 0;  // 0: no file leaves the disk
     bool takes_over = false;
     // For reading.

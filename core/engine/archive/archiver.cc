@@ -35,6 +35,14 @@ uint64_t cache_bytes_for(uint64_t disk_bytes_max) {
     return disk_bytes_max == 0 ? uint64_t{1} << 30 : disk_bytes_max / 4;
 }
 
+// It could keep data that will be erased.
+Status clear_unused_cache(const base::Path& directory) {
+    if (!base::exists(directory / "cache")) return {};
+    GRAPE_ASSIGN(const auto cache, storage::archive::RangeCache::open(directory / "cache", 0));
+    cache->clear();
+    return {};
+}
+
 }  // namespace
 
 Archiver::Archiver(snapshot::Services& services, Address address)
@@ -63,15 +71,25 @@ Status Archiver::check_deadline() const {
 Status Archiver::go_without(snapshot::Services& services) {
     GRAPE_ASSIGN(const bool has_stubs, Tier::has_stubs(services.directory / "files"));
     if (has_stubs) {
-        if (services.is_read_only()) {
-            return Status::make_invalid(services.directory,
-                                        ": some files are only in its archive; open that instead");
-        }
         return Status::make_invalid("archive: required, because it has files of ",
                                     services.directory, " that have left the disk")
             .because(base::Reason::archive_required);
     }
-    return services.is_read_only() ? Status() : Journal::attach(services.store, {}).status();
+    if (services.is_read_only()) return {};
+    GRAPE_ASSIGN(const std::shared_ptr<Journal> journal, Journal::attach(services.store, {}));
+    return kHasArchives && journal != nullptr ? clear_unused_cache(services.directory) : Status();
+}
+
+Result<std::shared_ptr<Tier>> Archiver::only_read(const snapshot::Services& services,
+                                                  const std::string& address) {
+    constexpr uint64_t kCacheBytes = 32u << 20;
+    GRAPE_ASSIGN(const Address given, Address::read(address, Address::Use::write, 0));
+    const base::Path files = services.directory / "files";
+    GRAPE_ASSIGN(const bool has_stubs, Tier::has_stubs(files));
+    if (!has_stubs) return std::shared_ptr<Tier>();
+    return Tier::open(
+        files, std::make_shared<storage::archive::Fetcher>(
+                   given.store, std::make_unique<storage::archive::RangeCache>(kCacheBytes)));
 }
 
 Result<std::unique_ptr<Archiver>> Archiver::open(snapshot::Services& services,
@@ -84,6 +102,12 @@ Result<std::unique_ptr<Archiver>> Archiver::open(snapshot::Services& services,
         return Status::make_invalid("archive: ", given.folder,
                                     " is a database, or inside this one");
     std::unique_ptr<Archiver> archiver(new Archiver(services, std::move(given)));
+    {
+        constexpr std::string_view kOnce = "take_over=true";
+        const MutexLock lock(archiver->mutex_);
+        std::string& option = archiver->progress_.option = address;
+        option.erase(std::min(option.rfind(kOnce), option.size()), kOnce.size());
+    }
     GRAPE_TRY(archiver->open_tier());
     GRAPE_TRY(archiver->attach(database_id, memory_bytes_max));
     GRAPE_TRY(archiver->claim_at_start());
@@ -94,7 +118,7 @@ Status Archiver::open_tier() {
     const base::Path files = services_.directory / "files";
     const uint64_t limit = address_.disk_bytes_max;
     GRAPE_ASSIGN(const bool has_stubs, Tier::has_stubs(files));
-    if (limit == 0 && !has_stubs) return {};
+    if (limit == 0 && !has_stubs) return clear_unused_cache(services_.directory);
     GRAPE_ASSIGN(auto cache, storage::archive::RangeCache::open(services_.directory / "cache",
                                                                 cache_bytes_for(limit)));
     fetcher_ = std::make_shared<storage::archive::Fetcher>(
@@ -128,8 +152,9 @@ Status Archiver::attach(uint64_t database_id, uint64_t memory_bytes_max) {
     urgent_bytes_ = journal.bytes_max / 16;
     journal.on_write = [this] { wake(); };
     GRAPE_ASSIGN(journal_, Journal::attach(services_.store, journal));
-    storage::archive::ShipperOptions shipper{services_.directory / "files", database_id,
-                                             services_.keys, services_.clock, address_.takes_over};
+    storage::archive::ShipperOptions shipper{
+        services_.directory / "files", database_id,     services_.keys, services_.clock,
+        address_.takes_over,           address_.keep_ms};
     shipper.period_changes_max = services_.sizes.period_changes_max;
     shipper.period_bytes_max = std::min(shipper.period_bytes_max, journal.bytes_max / 2);
     if (tier_ != nullptr) shipper.far_objects = [this] { return tier_->objects(); };
@@ -228,10 +253,11 @@ Status Archiver::send(bool erases, bool tidies) {
     Status shipped = shipper_->ship();
     if (shipped.code() == Code::conflict) shipped = shipper_->ship();  // its reply may be lost
     GRAPE_TRY(shipped);
+    keep_ms_ = shipper_->head()->keep_ms;
     services_.retry_removals();
     GRAPE_TRY(shrink());
     // Readers load all changes of a period, and it expires only after it has ended.
-    if (has_news) tidy_us_ = real_us() + std::min(address_.keep_ms * 250, 60 * kSecondUs);
+    if (has_news) tidy_us_ = real_us() + std::min(keep_ms_ * 250, 60 * kSecondUs);
     const auto& changes = shipper_->head()->period.changes;
     uint64_t bytes = 0;
     for (const storage::archive::Change& each : changes) bytes += each.raw_bytes;
@@ -250,15 +276,16 @@ Status Archiver::shrink() {
                  storage::archive::folder_bytes(services_.directory / "store"));
     const uint64_t taken = store_bytes + cache_bytes_for(limit) + limit / 8;  // also by new files
     return tier_->shrink(shipper_->objects(), limit - std::min(limit, taken),
-                         services_.sizes.vector_file_bytes / 4, *services_.blobs);
+                         services_.sizes.vector_file_bytes / 4, *services_.blobs,
+                         std::bind_front(&storage::archive::Shipper::make_sure_of, shipper_.get()));
 }
 
 Status Archiver::expire() {
     if (real_us() >= expiry_us_) {
-        expiry_us_ = real_us() + std::min(address_.keep_ms * 125, 3600 * kSecondUs);
+        expiry_us_ = real_us() + std::min(keep_ms_ * 125, 3600 * kSecondUs);
         const uint64_t now_ms = services_.clock->wall_ms();
         GRAPE_TRY(
-            expiry_->plan(now_ms - std::min(now_ms, address_.keep_ms),
+            expiry_->plan(now_ms - std::min(now_ms, keep_ms_),
                           tier_ ? tier_->objects() : std::vector<storage::archive::Object>()));
     }
     return expiry_->has_work() ? expiry_->delete_some() : Status();

@@ -19,13 +19,16 @@ namespace grape::engine::archive {
 
 class Archiver {
   public:
-    // Call one of these two when the store is open, before anything is written to it.
+    // Call one of these three when the store is open, before anything is written to it.
     static base::Result<std::unique_ptr<Archiver>> open(snapshot::Services& services,
                                                         const std::string& address,
                                                         uint64_t database_id,
                                                         uint64_t memory_bytes_max);
     // A later archiver must notice what is written now.
     static base::Status go_without(snapshot::Services& services);
+    // For a read-only database. Returns null if no file has left the disk.
+    static base::Result<std::shared_ptr<storage::archive::Tier>> only_read(
+        const snapshot::Services& services, const std::string& address);
     ~Archiver();
 
     // These two are null unless files can leave the disk, or have left it.
@@ -73,6 +76,7 @@ class Archiver {
     std::unique_ptr<storage::archive::Shipper> shipper_;
     std::unique_ptr<storage::archive::Expiry> expiry_;
     uint64_t seen_bytes_ = 0, tidy_us_ = UINT64_MAX, expiry_us_ = 0, retry_us_ = 0;
+    uint64_t keep_ms_ = 0;  // set before each use
     uint32_t failures_ = 0;
 
     mutable base::Mutex mutex_;

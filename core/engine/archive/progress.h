@@ -10,6 +10,7 @@ namespace grape::engine::archive {
 
 struct Progress {
     std::string address;
+    std::string option;  // of a writer: the address with its lasting parameters
     bool writes = false;
     uint64_t commit = 0;  // the last one that has arrived
     // The age of the oldest change that waits. For a follower: the time since it was up to date.

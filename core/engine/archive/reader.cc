@@ -122,8 +122,10 @@ Result<std::optional<View>> Reader::next() {
     if (found_ != 0 && found_ == shown_) return std::optional<View>();
     GRAPE_TRY(find_keys(newest.head));
     if (mirror_ != nullptr) GRAPE_TRY(mirror_->update(newest.head, keys_, stop_));
-    GRAPE_ASSIGN(View view, view_of(newest.head));
-    return std::optional(std::move(view));
+    Result<View> view = view_of(newest.head);
+    if (view.status().code() == base::Code::corrupt) fetcher_->clear_cache();
+    GRAPE_TRY(view.status());
+    return std::optional(std::move(view).value());
 }
 
 Result<View> Reader::last_copied() {

@@ -100,6 +100,11 @@ Result<std::unique_ptr<Salvage>> Salvage::open(const std::string& directory,
     GRAPE_TRY(salvage->read_identity(directory, user_key));
     Sources& sources = salvage->sources_;
     const storage::blobs::DiskBlobOptions& files = sources.files->options;
+    const auto stubs = base::list_numbered(files.directory, ".far", nullptr);
+    if (stubs.ok() && !stubs->empty()) {
+        return Status::make_unsupported(
+            directory, ": some files are only in its archive; restore from that instead");
+    }
     sources.note = [&self = *salvage](const Status& damage) { self.note(damage); };
     sources.blobs = storage::blobs::make_disk_blob_store(files);
     sources.log = storage::vlog::make_vector_log(files.directory, files.database_id, 0, {}, nullptr,

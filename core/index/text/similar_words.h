@@ -1,6 +1,6 @@
-// SimilarWords: collects the tokens that differ from the words of a query by typing errors. It keeps
-// at most limits::similar_words_max for each word: those with the fewest errors, and then the most
-// frequent ones. The words themselves are left out. Not thread-safe.
+// SimilarWords: collects the tokens that differ from the words of a query by typing errors. It
+// keeps at most limits::similar_words_max for each word: those with the fewest errors, and then the
+// most frequent ones. The words themselves are left out. Not thread-safe.
 #pragma once
 
 #include <map>

@@ -126,12 +126,11 @@ support::Exit run_restore(const syntax::Arguments& arguments, support::Output& o
     const Health health = requests::must(source.health());
     const uint64_t commit = support::Json::of(health.report.view())["archive"]["commit"].number();
     if (is_database(directory)) {
-        // The newest moment, or one like -10m, may be another one by now. After a take-over, a
-        // commit can occur twice, so a fixed time stays as it is.
-        const bool is_fixed = arguments.has("at") && !arguments.text("at").starts_with('-');
-        copy_into(arguments, is_fixed ? chosen_moment(arguments)
-                                      : with_parameter(arguments.text("ARCHIVE"), "commit",
-                                                       std::to_string(commit)));
+        // The newest moment, or one like -10m, may be another one by now.
+        std::string moment = chosen_moment(arguments);
+        if (moment.find("commit=") == std::string::npos)
+            moment = with_parameter(moment, "commit", std::to_string(commit));
+        copy_into(arguments, moment);
     } else {
         copy_to_new(arguments, source, !out.json() && !arguments.has("quiet"));
         if (arguments.has("take-over")) take_over(arguments);

@@ -70,7 +70,7 @@ Status read_folder(const std::string& directory, const std::string& folder,
     GRAPE_ASSIGN(std::vector<std::string> names, base::list_directory(parent, nullptr));
     std::sort(names.begin(), names.end());
     for (const std::string& name : names) {
-        if (folder.empty() && (name == "store" || name == "files")) continue;
+        if (folder.empty() && (name == "store" || name == "files" || name == "cache")) continue;
         if (folder == "files" && name == "unnamed") continue;
         FileReport& file = files.emplace_back();
         file.path = folder.empty() ? name : folder + "/" + name;
@@ -84,6 +84,8 @@ Status read_folder(const std::string& directory, const std::string& folder,
             read_top_file(directory, name, identity, file);
         } else if (folder == "store") {
             read_store_file(database_id, name, path, file);
+        } else if (name.ends_with(".far")) {
+            file.kind = "stub";
         } else {
             read_data_file(database_id, name, path, file);
         }

@@ -47,9 +47,10 @@ Database open(const syntax::Arguments& arguments, Access access) {
             support::write_to_stderr(support::cat("warning: ", message, "\n"));
     };
     Result<Database> opened = Database::open(arguments.text("DATABASE"), options);
-    // Reads need the archive only if files have left the disk.
+    // Reads need the archive only if files have left the disk. They must not become its writer.
     if (!opened && opened.error().reason == "archive_required") {
-        options.archive = archive_for(arguments, Access::write);
+        options.archive = base::system::command::variable("GRAPE_ARCHIVE").value_or("");
+        options.read_only = true;
         if (!options.archive.empty()) opened = Database::open(arguments.text("DATABASE"), options);
     }
     if (opened) return std::move(opened).value();

@@ -44,7 +44,6 @@ pub const GRAPE_OPEN_SHARED: u64 = 16;
 pub const GRAPE_OPEN_WARM_UP: u64 = 32;
 pub const GRAPE_OPEN_READ_ONLY: u64 = 64;
 pub const GRAPE_OPEN_LOW_PRIORITY: u64 = 128;
-pub const GRAPE_ARCHIVE_VERIFY: u64 = 1;
 pub const GRAPE_STATE_OPENING: i32 = 1;
 pub const GRAPE_STATE_WARMING_UP: i32 = 2;
 pub const GRAPE_STATE_READY: i32 = 3;
@@ -75,6 +74,7 @@ pub const GRAPE_TEXT_QUERY: i32 = 2;
 pub const GRAPE_HEALTHY: i32 = 1;
 pub const GRAPE_HEALTH_WARNING: i32 = 2;
 pub const GRAPE_HEALTH_CRITICAL: i32 = 3;
+pub const GRAPE_ARCHIVE_VERIFY: u64 = 1;
 
 #[repr(C)]
 #[derive(Clone, Copy)]

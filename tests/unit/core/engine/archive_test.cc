@@ -118,5 +118,32 @@ TEST(Archive, files_leave_the_disk_and_expire_while_others_read) {
     }
 }
 
+TEST(Archive, far_partitions_are_built_and_searched) {
+    const TemporaryDirectory directory(true);
+    const std::string archive = directory.file("archive");
+    OpenOptions options = options_for(directory.file("db"), archive + "?disk=4MB");
+    options.sizes.partition_vectors_min = options.sizes.graph_vectors_min = 500;
+    options.background = false;
+    TestDatabase writer(options), model;
+    storage::write_bytes(directory.file("db/store/ballast"), std::string(4'000'000, ' '));
+    for (TestDatabase* const each : {&writer, &model}) {
+        make_pairs_collection(*each, "c");
+        each->run({pairs("c", 0, 3000), {}});
+        each->run({request::Flush{}, {}});
+    }
+    ASSERT_GT(writer.database().health()->archive->far_bytes, 0U);
+    writer.run(R"({"update_collection": {"collection_name": "c", "vector_index": "partitions"}})");
+    writer.run(R"({"optimize": {}})");
+    writer.run({request::Flush{}, {}});
+    TestDatabase reader(options_for(archive + "?cache=" + directory.file("cache")));
+    for (TestDatabase* const each : {&writer, &reader}) {
+        const std::string query = R"({"collection_name": "c", "query": [500.3, 1.1], "limit": 5})";
+        EXPECT_NE(each->run(base::cat(R"({"explain": )", query, "}")).find("partitions"),
+                  std::string::npos);
+        const std::string search = base::cat(R"({"query_points": )", query, "}");
+        EXPECT_EQ(each->run(search), model.run(search));
+    }
+}
+
 }  // namespace
 }  // namespace grape::engine

@@ -66,7 +66,6 @@ class TestDatabase {
         }
         open();
     }
-
     explicit TestDatabase(OpenOptions options) : options_(std::move(options)) { open(); }
 
     void open() {
