@@ -198,8 +198,8 @@ Result<std::string> BlockCodec::encode(std::string_view raw, uint64_t offset) co
     base::append_le(out, static_cast<uint32_t>(raw.size()));
     out.resize(kSizeBytes + raw.size());
     const auto size = static_cast<int>(raw.size());
-    const int packed =
-        size < 2 ? 0 : LZ4_compress_default(raw.data(), &out[kSizeBytes], size, size - 1);
+    const char* const first = raw.data();
+    const int packed = size < 2 ? 0 : LZ4_compress_default(first, &out[kSizeBytes], size, size - 1);
     if (packed > 0) {
         out.resize(kSizeBytes + static_cast<size_t>(packed));
     } else {

@@ -82,8 +82,10 @@ class Listener(http.server.ThreadingHTTPServer):
         disable_nagle_algorithm = True
 
         def handle(self):
-            with contextlib.suppress(OSError):
+            self.server.clients.add(self)
+            with contextlib.suppress(OSError, http.client.HTTPException):
                 super().handle()
+            self.server.clients.remove(self)
 
         def respond(self):
             size = int(self.headers.get("content-length", 0))
@@ -110,7 +112,7 @@ class Listener(http.server.ThreadingHTTPServer):
 
     def __init__(self, answer):
         super().__init__(("127.0.0.1", 0), self.Handler)
-        self.answer, self.requests, self.sent_bytes = answer, [], 0
+        self.answer, self.requests, self.sent_bytes, self.clients = answer, [], 0, set()
         self.url = f"http://127.0.0.1:{self.server_port}"
         threading.Thread(target=self.serve_forever, args=(0.01,), daemon=True).start()
 

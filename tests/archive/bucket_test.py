@@ -47,7 +47,7 @@ def test_keys_come_from_a_profile_and_are_read_again(store):
     with pytest.raises(grapedb.Error, match="SignatureDoesNotMatch"):
         grapedb.open("new", archive=address)
     with grapedb.open("db", archive=address) as db:
-        assert "SignatureDoesNotMatch" in db.health()["checks"]["archive"]["message"]
+        wait_until(lambda: "SignatureDoesNotMatch" in db.health()["checks"]["archive"]["message"])
         write_keys(buckets.SECRET_KEY)
         wait_until(lambda: db.health()["checks"]["archive"]["level"] == "healthy")
 

@@ -5,6 +5,7 @@ import os
 import time
 
 import grapedb
+import pytest
 from archive_support import add, commit_of, content, grape, spans
 from programs import built
 from server_support import Server, wait_until
@@ -81,6 +82,7 @@ def test_one_server_writes_and_another_follows(folder):
         wait_until(lambda: writer.metric("grape_archive_commit") >= 6)
 
 
+@pytest.mark.extra
 def test_a_relative_time_before_a_take_over_gives_the_old_data():
     with grapedb.open("db", archive="archive") as db:
         add(db, 0, 1)
@@ -88,7 +90,7 @@ def test_a_relative_time_before_a_take_over_gives_the_old_data():
         first = commit_of(db)
         add(db, 1, 1)
     written = time.time()
-    time.sleep(1)
+    time.sleep(8)  # more than the command needs to start
     grape("restore", "archive?keep=30d", "next", "--commit", first, "--take-over")
     with grapedb.open("next", archive="archive") as db:
         add(db, 100, 1)

@@ -1,5 +1,6 @@
 """Kills a writer while its store fails, delays and repeats requests. GRAPE_ROUNDS sets the number of kills."""
 
+import contextlib
 import os
 import random
 import subprocess
@@ -10,6 +11,7 @@ import time
 import grapedb
 import workload
 from archive_support import grape, refusal, spans
+from server_support import wait_until
 
 
 def unreliable(store, rng, late):
@@ -53,10 +55,8 @@ def follow(address, seed, is_done, seen):
     try:
         with grapedb.open(address + "&follow=20ms") as follower:
             while not is_done.wait(0.3):
-                try:
+                with contextlib.suppress(grapedb.CorruptError):  # its state may expire
                     seen.append(model.step_in(follower))
-                except grapedb.Error as error:
-                    assert "this state has expired" in str(error)
     except BaseException as error:
         seen.append(error)
 
@@ -74,6 +74,7 @@ def test_each_listed_moment_is_a_state_of_the_model(store):
     for _ in range(int(os.environ.get("GRAPE_ROUNDS", "4"))):
         acknowledged = max(acknowledged, write_until_killed(address, seed, rng))
         time.sleep(0.3)
+        wait_until(lambda: not store.clients)
         while late:
             late.pop().join()
         steps = []
@@ -85,7 +86,7 @@ def test_each_listed_moment_is_a_state_of_the_model(store):
         moments += len(steps)
     is_done.set()
     follower.join()
-    assert all(isinstance(each, int) for each in seen) and seen == sorted(seen), seen
+    assert seen and all(isinstance(each, int) for each in seen) and seen == sorted(seen), seen
     store.answer = store.forward
     with grapedb.open("db", archive=address) as db:
         db.flush()

@@ -87,13 +87,15 @@ TEST(Archive, a_journal_that_overflows_leaves_a_gap) {
 TEST(Archive, files_leave_the_disk_and_expire_while_others_read) {
     const TemporaryDirectory directory(true);
     const std::string archive = directory.file("archive");
+    TestDatabase(options_for(directory.file("db"), archive)).run({request::Flush{}, {}});
+    TestDatabase copy(options_for(archive + "?follow=1ms&copy=" + directory.file("copy")));
     TestDatabase writer(
         options_for(directory.file("db"), archive + "?interval=1ms&keep=8ms&disk=4MB"));
     storage::write_bytes(directory.file("db/store/ballast"), std::string(4'000'000, ' '));
     TestDatabase model;
     for (TestDatabase* const each : {&writer, &model}) make_pairs_collection(*each, "c");
     writer.run({request::Flush{}, {}});
-    TestDatabase copy(options_for(archive + "?follow=1ms&copy=" + directory.file("copy")));
+    ASSERT_TRUE(test::wait_until([&] { return archived_commit(copy) == 1; }));
     std::atomic<bool> is_done = false;
     std::thread reader([&] {
         while (!is_done) {
