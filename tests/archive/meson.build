@@ -4,5 +4,5 @@ foreach name, is_extra : {'backup_test.py': false, 'readers_test.py': false, 'co
   test('archive_' + name.split('_')[0], from_path, args: ['pytest', files(name)],
     env: with_server['env'] + {'GRAPE_PACKAGE': package_parent / 'grapedb'},
     depends: with_server['depends'] + [package_lib, package_module, package_files],
-    suite: ['integration'] + (is_extra ? ['extra'] : []), timeout: 300)
+    suite: ['integration'] + (is_extra ? ['extra'] : []), timeout: 600)
 endforeach

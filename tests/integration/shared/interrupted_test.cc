@@ -16,7 +16,16 @@ base::Status wait_forever() {
     return {};
 }
 
-// Accepts one client and receives its first operation. Then it calls `then` and ends.
+void send_result(const Socket& socket, base::Code code) {
+    shared::Writer reply;
+    reply.number(code);
+    reply.number(base::Detail::none);
+    reply.string("");
+    EXPECT_TRUE(shared::send_message(socket, shared::kResult, reply, wait_forever).ok());
+}
+
+// Accepts one client and receives its first operation after the opening. Then it calls `then` and
+// ends.
 class FakeOwner {
   public:
     FakeOwner(const std::string& path, std::function<void(const Socket&)> then)
@@ -34,10 +43,13 @@ class FakeOwner {
         ASSERT_TRUE(client->receive(&greeting, sizeof(greeting), wait_forever).ok());
         greeting = shared::make_greeting(shared::Answer::ready);
         ASSERT_TRUE(client->send(&greeting, sizeof(greeting), wait_forever).ok());
-        shared::MessageHeader header;
-        ASSERT_TRUE(client->receive(&header, sizeof(header), wait_forever).ok());
-        shared::Body body(header.bytes);
-        ASSERT_TRUE(body.receive(*client, wait_forever).ok());
+        for (const bool asks_for_archive : {true, false}) {
+            shared::MessageHeader header;
+            ASSERT_TRUE(client->receive(&header, sizeof(header), wait_forever).ok());
+            shared::Body body(header.bytes);
+            ASSERT_TRUE(body.receive(*client, wait_forever).ok());
+            if (asks_for_archive) send_result(*client, base::Code::unsupported);
+        }
         then_(*client);
         base::system::sockets::remove_socket(path_);
         const Socket listener = std::move(listener_).value();  // ends before the connection does
@@ -48,14 +60,6 @@ class FakeOwner {
     const std::function<void(const Socket&)> then_;
     std::thread thread_;
 };
-
-void send_ok(const Socket& socket) {
-    shared::Writer reply;
-    reply.number(base::Code::ok);
-    reply.number(base::Detail::none);
-    reply.string("");
-    EXPECT_TRUE(shared::send_message(socket, shared::kResult, reply, wait_forever).ok());
-}
 
 class Interrupted : public SharedDatabases {
   public:
@@ -99,7 +103,7 @@ TEST_F(Interrupted, write_waits_for_a_slow_owner_without_a_socket) {
     const FakeOwner owner(path, [&](const Socket& client) {
         base::system::sockets::remove_socket(path);
         std::this_thread::sleep_for(std::chrono::milliseconds(2500));
-        send_ok(client);
+        send_result(client, base::Code::ok);
     });
     EXPECT_TRUE(is_ok(upsert(open(path), 1)));
 }
