@@ -21,6 +21,7 @@ class Relay:
     def __init__(self, port: int, delay_s: float) -> None:
         self.port, self.delay_s = port, delay_s
         self.rounds = self.requests = self.bytes = 0
+        self.tasks: list[object] = []  # asyncio keeps only weak references
 
     async def connect(self, from_client: asyncio.StreamReader, to_client: asyncio.StreamWriter) -> None:
         from_store, to_store = await asyncio.open_connection("127.0.0.1", self.port, limit=1 << 22)
@@ -35,6 +36,7 @@ class Relay:
                     await to_client.drain()
 
         replying = asyncio.create_task(reply())
+        self.tasks += [replying, asyncio.current_task()]
         with contextlib.closing(to_store), contextlib.suppress(OSError):
             while data := await from_client.read(1 << 16):
                 if data.startswith((b"GET ", b"HEAD ")):
