@@ -32,7 +32,7 @@ std::string hex_of(uint64_t number, size_t digits_min = 1) {
     return std::string(digits_min - std::min(digits_min, text.size()), '0') + text;
 }
 
-// Callers compare the name with the one that the numbers give.
+// Ignores bad digits, because callers format the name again and compare both.
 uint64_t take_hex(char separator, std::string_view& rest) {
     const std::string_view digits = base::take_until(separator, rest);
     uint64_t number = 0;

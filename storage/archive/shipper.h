@@ -1,9 +1,9 @@
 // Shipper: sends the journal of a database to its archive (docs/design/0033).
 //
-// Invariants: the head is replaced only if it is the one that this object has read or written, and
-// only after all objects that it names are complete. After a failure, the head is read again, so a
-// step can be repeated whatever has reached the store. The archive never has a batch that the
-// database could lose in a crash.
+// Invariants: the head is replaced only if no other writer has changed it, and only after all
+// objects that the new head names are complete. After a failure, the head is read again, so a step
+// can be repeated whatever has reached the store. The archive never has a batch that the database
+// could lose in a crash.
 //
 // Not thread-safe.
 #pragma once

@@ -222,7 +222,7 @@ bool names_archive(std::string_view path) {
         return true;
     std::string_view rest = path;
     const std::string place(base::take_until('?', rest));
-    // A folder that is missing for now must not become a database.
+    // Otherwise opening would create a database while the archive's disk is not mounted.
     bool has_parameter = false;
     while (!rest.empty() && !has_parameter) {
         const std::string_view each = base::take_until('&', rest);
