@@ -224,13 +224,15 @@ Status Shards::continue_half(const LanePointer& lane, ReplicaKey key) {
 
 // Returns false if the data must come from elsewhere.
 bool Shards::take_half(const LanePointer& lane, const Job& job) {
-    for (const auto& [parent, split] : splits_) {
+    for (auto& [parent, split] : splits_) {
         for (size_t side = 0; side < 2; ++side) {
             if (split.keys[side].id != job.replica.id) continue;
             const Half::State state = split.halves[side]->state();
-            const bool is_first = job.node == node_of(job.replica.id);
-            if (state == Half::State::failed || (state == Half::State::complete && !is_first))
-                return false;
+            // A node that learns late of the split's end asks others, although it has its halves.
+            const bool needs_newer = state == Half::State::complete &&
+                                     std::exchange(split.is_taken[side], true) &&
+                                     job.node != node_of(job.replica.id);
+            if (state == Half::State::failed || needs_newer) return false;
             enqueue(lane, [this, &lane = *lane, key = job.replica, state] {
                 report_(
                     Synced{key, state == Half::State::complete ? lane.data.applied() : 0, true});

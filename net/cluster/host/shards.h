@@ -114,6 +114,7 @@ class Shards {
         ReplicaId parent = 0;
         std::array<ReplicaKey, 2> keys;
         std::array<std::shared_ptr<Half>, 2> halves;
+        std::array<bool, 2> is_taken = {};  // its replica has been told that the half is complete
         uint64_t again_ms = 0;  // unless 0, they have failed, and are made again at this time
         uint32_t failures = 0;
     };
