@@ -243,7 +243,7 @@ def report(test, outcome, wall_s, cpu_s, output):
             for line in output.splitlines()[-TAIL_LINES:]:
                 print("    | " + line)
             for problem in outcome.problems:
-                print(f"    {test['name']}: {problem}", flush=True)
+                print(f"FAILED {test['name']}: {problem}", flush=True)
 
 
 def run_all(tests, args, folder):
