@@ -39,9 +39,7 @@ class LocalRunner final : public Runner {
     base::Status restore_collection(const engine::OpenOptions& source, const std::string& from,
                                     const std::string& to) override {
         GRAPE_TRY(request::check_new_collection_name(to, "new_name"));
-        GRAPE_ASSIGN(const std::unique_ptr<engine::Database> opened,
-                     engine::Database::open(source));
-        return database_.restore_collection(*opened,
+        return database_.restore_collection(source,
                                             {from, to, [this] { return check_interrupt(); }});
     }
 

@@ -1,7 +1,9 @@
 #include "core/engine/database.h"
 
+#include "core/engine/archive_description.h"
 #include "core/engine/archive_handle.h"
 #include "core/engine/database_impl.h"
+#include "core/engine/shard_merger.h"
 
 namespace grape::engine {
 
@@ -93,6 +95,17 @@ base::Status Database::back_up(const backup::BackupOptions& options) const {
 
 base::Status Database::restore_collection(Database& source, const RestoreOptions& options) {
     return impl()->restore_collection(*source.impl(), options);
+}
+
+base::Status Database::restore_collection(const OpenOptions& source,
+                                          const RestoreOptions& options) {
+    if (archive::kHasArchives && names_archive(source.path.text())) {
+        GRAPE_ASSIGN(auto cluster,
+                     archive::ClusterArchive::open(source.path.text(), options.check));
+        if (cluster) return archive::merge_shards(*cluster, source, *this, options);
+    }
+    GRAPE_ASSIGN(const std::unique_ptr<Database> opened, open(source));
+    return restore_collection(*opened, options);
 }
 
 request::Bm25Texts Database::bm25_texts(std::string_view collection,

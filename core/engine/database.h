@@ -65,11 +65,15 @@ struct OpenOptions {
     std::string archive = {};  // the address to which all changes are sent; empty: none
 };
 
+class Database;
+
 struct RestoreOptions {
     // Names of collections. If they are equal, the aliases whose names are free are restored too.
     std::string from, to;
     // Called before each step. An error ends the restore.
     std::function<base::Status()> check = [] { return base::Status(); };
+    // These open further sources, whose points are added.
+    std::vector<std::function<base::Result<std::unique_ptr<Database>>()>> shards = {};
 };
 
 // Whether the request only reads data: execute() can then end it early.
@@ -126,6 +130,8 @@ class Database {
     // existing one atomically and keeps its aliases. After an error or a crash, it is unchanged.
     // Returns Code::busy while another collection is being restored.
     base::Status restore_collection(Database& source, const RestoreOptions& options);
+    // Opens the source, which can also be the archive of a cluster.
+    base::Status restore_collection(const OpenOptions& source, const RestoreOptions& options);
     // These are for servers and replicas (docs/design/0016), and are thread-safe.
     base::Result<uint64_t> last_commit() const;
     request::Bm25Texts bm25_texts(std::string_view collection, const std::string& vector) const;
@@ -155,6 +161,7 @@ class Database {
     base::Status close();
 
   private:
+    friend class DatabaseImpl;
     Database();
     // Without an archive, the result owns nothing, so that calls share no counter.
     std::shared_ptr<DatabaseImpl> impl(uint64_t transaction = 0) const;

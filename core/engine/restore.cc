@@ -46,6 +46,10 @@ Status DatabaseImpl::fill_and_replace(DatabaseImpl& source, const RestoreOptions
         return dispatch({std::move(body), {}}, {}).status();
     }));
     GRAPE_TRY(copy_points(source, options));
+    for (const auto& open : options.shards) {
+        GRAPE_ASSIGN(const std::unique_ptr<Database> shard, open());
+        GRAPE_TRY(copy_points(*shard->impl(), options));
+    }
     GRAPE_TRY(options.check());
     commit::Change change;
     change.apply = [&](commit::StagedCommit& staged) {

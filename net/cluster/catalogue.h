@@ -23,6 +23,7 @@ inline constexpr uint64_t kFormat = 5;
 inline constexpr GroupId kMetadataGroup = 0;
 inline constexpr uint32_t kSlots = 65536;
 inline constexpr uint32_t kShardsMax = 1024;  // of a new collection or shard key
+inline constexpr uint64_t kSeedIndex = 2;     // the entry that creates the collection of a shard
 // The id of a replica is a serial number times this, plus the id of its node.
 inline constexpr uint64_t kNodeIdEnd = 1'000'000;
 

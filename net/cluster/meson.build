@@ -11,6 +11,7 @@ host_lib = static_library('grape_host',
   'host/log_store.cc', 'host/memory_shares.cc', 'host/meter.cc', 'host/moment.cc', 'host/shard_codec.cc',
   'host/shard_data.cc', 'host/shard_split.cc', 'host/shards.cc', 'host/transfer.cc', 'host/write_gate.cc',
   'host/half.cc', 'host/locator.cc', 'host/shard_copies.cc', 'host/shard_reads.cc', 'host/zero_vectors.cc',
+  'host/shard_archive.cc',
   dependencies: cluster_dep, kwargs: unit)
 host_dep = declare_dependency(link_with: host_lib, dependencies: cluster_dep)
 
@@ -19,6 +20,6 @@ gateway_lib = static_library('grape_gateway',
   'gateway/context.cc', 'gateway/copies.cc', 'gateway/examples.cc', 'gateway/gateway.cc', 'gateway/groups.cc',
   'gateway/reads.cc', 'gateway/region_writes.cc', 'gateway/regions.cc', 'gateway/searches.cc', 'gateway/sharded.cc',
   'gateway/janitor.cc', 'gateway/sharded_room.cc', 'gateway/restores.cc', 'gateway/temporary.cc',
-  'gateway/text_checks.cc', 'gateway/writes.cc',
+  'gateway/archive_expiry.cc', 'gateway/archive_keeper.cc', 'gateway/text_checks.cc', 'gateway/writes.cc',
   dependencies: host_dep, kwargs: unit)
 gateway_dep = declare_dependency(link_with: gateway_lib, dependencies: host_dep)

@@ -12,7 +12,6 @@ namespace {
 constexpr uint64_t kWriteWaitMs = 10'000;  // the caller repeats its attempt much sooner
 constexpr uint64_t kReadWaitMs = 500;      // after this, the caller should try another replica
 constexpr uint64_t kFetchPauseMs = 500;
-constexpr uint64_t kSeedIndex = 2;  // the entry that creates the collection of a shard
 // The time that a copy gets doubles with each pacing. A member that is still not done after the
 // last one is broken, and must not slow the writers down any longer.
 constexpr uint64_t kCopyMsMin = 8000;

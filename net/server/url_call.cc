@@ -148,6 +148,7 @@ class UrlCall::Runner final : public capi::shared::Runner {
         GRAPE_ASSIGN(engine::Health health, services_.database->health());
         const Status ready = services_.cluster ? services_.cluster->check_ready() : Status();
         if (!ready.ok()) health.store = {engine::HealthLevel::critical, ready.message()};
+        if (services_.cluster) health.archive = services_.cluster->archive();
         return health;
     }
     // It would write to a directory of the server.
@@ -331,6 +332,9 @@ rest::HttpReply UrlCall::respond_as_rest(const rest::HttpRequest& request,
         return *std::move(wrong);
     rest::Execute execute = executor();
     execute.run = run;
+    // Restoring twice within one call is the same as restoring once, at the later time.
+    if (route.operation == "recover_from_snapshot")
+        return call::run_snapshot_route(services_, *match, request.body, &exchange_->cancelled());
     std::optional<rest::HttpReply> reply;
     // The server's other routes of its own would do their work again if the call were repeated.
     if (route.method == "GET" && !call::is_snapshot_route(*match))

@@ -18,7 +18,7 @@ using base::Status;
 
 namespace {
 
-constexpr std::string_view kHeadMagic = "GRAPEARC";
+constexpr std::string_view kHeadMagic = "GRAPEARC", kClusterMagic = "GRAPECLU";
 constexpr uint32_t kHeadVersion = 1;
 constexpr std::array<std::string_view, 9> kSuffixes = {"",    "vec",  "row",   "fld",    "graph",
                                                        "pay", "vlog", "table", "changes"};
@@ -165,7 +165,25 @@ std::string encode_head(const Head& head) {
     return out;
 }
 
+std::string encode_cluster_head(uint64_t cluster_id) {
+    std::string out(kClusterMagic);
+    base::append_le(out, cluster_id);
+    base::append_le(out, base::checksum(out));
+    return out;
+}
+
+std::optional<uint64_t> decode_cluster_head(std::string_view bytes) {
+    ByteReader in(bytes);
+    in.bytes(kClusterMagic.size());
+    const auto id = in.le<uint64_t>();
+    return bytes == encode_cluster_head(id) ? std::optional(id) : std::nullopt;
+}
+
 Result<Head> decode_head(std::string_view bytes) {
+    if (decode_cluster_head(bytes)) {
+        return Status::make_unsupported(
+            "this is the archive of a cluster, which other programs can only restore");
+    }
     const std::string_view body = bytes.substr(0, std::max(bytes.size(), kChecksumBytes) - 8);
     ByteReader in(body);
     if (in.bytes(kHeadMagic.size()) != kHeadMagic ||

@@ -95,6 +95,9 @@ struct Head {
 // A finished period is stored as a head without its other members.
 std::string encode_head(const Head& head);
 base::Result<Head> decode_head(std::string_view bytes);
+// The head of a cluster's archive only names its writer. Other bytes decode to nothing.
+std::string encode_cluster_head(uint64_t cluster_id);
+std::optional<uint64_t> decode_cluster_head(std::string_view bytes);
 
 // Compresses, encrypts and checks the blocks of one table, or the one block of a change.
 class BlockCodec {

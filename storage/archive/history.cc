@@ -100,6 +100,19 @@ Result<Period> read_period(ObjectStore& store, const Head& head, const Outline& 
     return Status::make_corrupt(store.address(), '/', outline.name(), ": has another period");
 }
 
+std::vector<Span> spans_of(const std::vector<Outline>& periods) {
+    const auto continues = [](const Outline& before, const Outline& next) {
+        return !next.follows_gap && next.first_sequence == before.last_sequence + 1 &&
+               next.first.commit - before.last.commit <= 1;
+    };
+    std::vector<Span> out;
+    for (size_t i = 0; i < periods.size(); ++i) {
+        if (i == 0 || !continues(periods[i - 1], periods[i])) out.push_back({periods[i].first, {}});
+        out.back().last = periods[i].last;
+    }
+    return out;
+}
+
 Result<Found> find_state(const std::shared_ptr<Fetcher>& fetcher, const Head& head,
                          const Wish& wish, const crypto::Key* store_key, const Stop& stop) {
     ObjectStore& store = fetcher->store();

@@ -28,6 +28,13 @@ base::Result<std::vector<Outline>> list_periods(objects::ObjectStore& store, con
 base::Result<Period> read_period(objects::ObjectStore& store, const Head& head,
                                  const Outline& outline, const objects::Stop& stop);
 
+// A time in which every moment can be restored.
+struct Span {
+    Moment first, last;
+};
+// Joins the periods that follow each other without a gap.
+std::vector<Span> spans_of(const std::vector<Outline>& periods);
+
 struct Found {
     Period period;
     std::unique_ptr<State> state;

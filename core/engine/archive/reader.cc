@@ -1,10 +1,7 @@
 #include "core/engine/archive/reader.h"
 
-#include "core/base/datetime.h"
-#include "core/base/json.h"
 #include "core/base/system/machine.h"
 #include "storage/archive/archived_files.h"
-#include "storage/archive/verify.h"
 #include "storage/blobs/blob_disk.h"
 
 namespace grape::engine::archive {
@@ -26,27 +23,6 @@ Result<std::unique_ptr<stored::RangeCache>> cache_for(const Address& address,
     const uint64_t usual = memory_bytes_max == 0 ? kMemoryBytes : memory_bytes_max / 8;
     return std::make_unique<stored::RangeCache>(wanted != 0 ? wanted
                                                             : std::min(usual, kMemoryBytes));
-}
-
-void write_moment(base::JsonWriter& out, std::string_view name, const stored::Moment& moment) {
-    out.key(name).begin_object().key("commit").value(moment.commit);
-    out.key("time").value(std::string_view(base::time_text(moment.wall_ms))).end_object();
-}
-
-// Joins the periods that follow each other without a gap.
-void write_spans(base::JsonWriter& out, const std::vector<stored::Outline>& all) {
-    const auto continues = [](const stored::Outline& before, const stored::Outline& next) {
-        return !next.follows_gap && next.first_sequence == before.last_sequence + 1 &&
-               next.first.commit - before.last.commit <= 1;
-    };
-    out.key("spans").begin_array();
-    for (size_t first = 0, last = 0; first < all.size(); first = ++last) {
-        while (last + 1 < all.size() && continues(all[last], all[last + 1])) ++last;
-        write_moment(out.begin_object(), "first", all[first].first);
-        write_moment(out, "last", all[last].last);
-        out.end_object();
-    }
-    out.end_array();
 }
 
 }  // namespace
@@ -133,30 +109,6 @@ Result<View> Reader::last_copied() {
     found_ = 0;
     GRAPE_ASSIGN(const stored::StoredHead own, stored::read_head(*mirror_->store(), stop_));
     return view_of(own.head);
-}
-
-Result<std::string> describe(std::string_view address, const std::string& user_key, bool verifies) {
-    GRAPE_ASSIGN(const Address given, Address::read(address, Address::Use::read, 0));
-    storage::objects::ObjectStore& store = *given.store;
-    GRAPE_ASSIGN(const stored::StoredHead newest, stored::read_head(store, {}));
-    const stored::Head& head = newest.head;
-    Result<std::vector<stored::Outline>> all = stored::list_periods(store, head, {});
-    if (all.status().code() == base::Code::unsupported) all = std::vector{head.period.outline};
-    GRAPE_TRY(all.status());
-    std::string json;
-    base::JsonWriter out(json);
-    out.begin_object().key("address").value(std::string_view(store.address()));
-    write_spans(out.key("encrypted").value(head.key_check != 0), *all);
-    if (verifies) {
-        GRAPE_ASSIGN(const auto keys, stored::unseal(head, store.address(), user_key));
-        GRAPE_ASSIGN(const stored::Verified verified, stored::verify(given.store, head, keys, {}));
-        out.key("objects").value(verified.objects).key("bytes").value(verified.bytes);
-        out.key("problems").begin_array();
-        for (const std::string_view each : verified.problems) out.value(each);
-        out.end_array();
-    }
-    out.end_object();
-    return json;
 }
 
 }  // namespace grape::engine::archive

@@ -52,8 +52,4 @@ class Reader {
     uint64_t found_ = 0, shown_ = 0;  // the tags of the newest objects of two states
 };
 
-// Returns JSON with the moments of an archive, and if it `verifies`, with its damage.
-base::Result<std::string> describe(std::string_view address, const std::string& user_key,
-                                   bool verifies);
-
 }  // namespace grape::engine::archive

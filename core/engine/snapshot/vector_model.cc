@@ -3,6 +3,8 @@
 #include "core/payload/payload.h"
 #include "core/request/bm25_names.h"
 
+#include "core/request/bm25_options.h"
+
 namespace grape::engine::snapshot {
 
 using base::Status;
@@ -29,6 +31,22 @@ Status name_model(Status error, const std::string* model) {
     return Status(error.code(), base::cat(error.message(), " (from model '",
                                           request::without_version(*model), "')"))
         .with_cause(error.cause());
+}
+
+void add_models(request::CollectionConfig& config, const request::CollectionConfig& from) {
+    for (request::VectorParams& vector : config.vectors) {
+        for (const request::VectorParams& other : from.vectors) {
+            if (other.name == vector.name && vector.model.empty()) vector.model = other.model;
+        }
+    }
+    for (request::SparseVectorParams& vector : config.sparse_vectors) {
+        for (const request::SparseVectorParams& other : from.sparse_vectors) {
+            if (other.name != vector.name) continue;
+            if (vector.model.empty()) vector.model = other.model;
+            request::remember_bm25_options(vector.qdrant_settings,
+                                           request::bm25_options_in(other.qdrant_settings));
+        }
+    }
 }
 
 }  // namespace grape::engine::snapshot

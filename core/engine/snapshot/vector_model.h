@@ -27,4 +27,7 @@ std::optional<base::JsonValue> settings_of(const storage::VectorRecord& vector);
 // Adds the name of the model, which may be null, to the error about a vector that it has computed.
 base::Status name_model(base::Status error, const std::string* model);
 
+// Adds the models of vectors and their options. Only a shard that has had a text knows them.
+void add_models(request::CollectionConfig& config, const request::CollectionConfig& from);
+
 }  // namespace grape::engine::snapshot

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "core/engine/snapshot/vector_model.h"
 #include "core/request/bm25_options.h"
 #include "core/request/json_object.h"
 #include "core/request/message_rules.h"
@@ -54,7 +55,7 @@ void add_counts(reply::CollectionInfo& sum, const reply::CollectionInfo& part) {
                              &Info::version, &Info::history_hash, &Info::building, &Info::built}) {
         sum.*count += part.*count;
     }
-    add_models(sum.config, part.config);
+    engine::snapshot::add_models(sum.config, part.config);
     if (sum.background_error.empty()) sum.background_error = part.background_error;
     if (sum.result_cache && part.result_cache) {
         sum.result_cache->bytes += part.result_cache->bytes;
@@ -252,7 +253,8 @@ Result<reply::CollectionInfo> describe_here(const Sharded& shards) {
     return *std::move(sum);
 }
 
-// Replaces what the first shard has stored by what the catalogue says.
+}  // namespace
+
 void describe_layout(const Sharded& shards, JsonValue& settings) {
     std::erase_if(settings.members(), [](const JsonValue::Member& each) {
         return each.first == host::kOwnershipSetting || each.first == kRegionShardsSetting ||
@@ -278,24 +280,6 @@ void describe_layout(const Sharded& shards, JsonValue& settings) {
             options.members().emplace_back("state", JsonValue::of_string("Partial"));
     }
     payload::merge_payload(settings, layout);
-}
-
-}  // namespace
-
-void add_models(request::CollectionConfig& config, const request::CollectionConfig& from) {
-    for (request::VectorParams& vector : config.vectors) {
-        for (const request::VectorParams& other : from.vectors) {
-            if (other.name == vector.name && vector.model.empty()) vector.model = other.model;
-        }
-    }
-    for (request::SparseVectorParams& vector : config.sparse_vectors) {
-        for (const request::SparseVectorParams& other : from.sparse_vectors) {
-            if (other.name != vector.name) continue;
-            if (vector.model.empty()) vector.model = other.model;
-            request::remember_bm25_options(vector.qdrant_settings,
-                                           request::bm25_options_in(other.qdrant_settings));
-        }
-    }
 }
 
 // Each replica has open files. A node with too many could not even start again. This

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "net/cluster/gateway/centroid_learning.h"
-#include "net/cluster/gateway/context.h"
+#include "net/cluster/gateway/sharded.h"
 
 namespace grape::net::cluster::gateway {
 
@@ -37,7 +37,7 @@ Body run(const Context& context, const request::UpdateAliases& request);
 Body run(const Context& context, const request::GetAliases& request);
 Body run(const Context& context, const request::DatabaseInfo& request);
 
-// Adds the models of vectors and their options. Only a shard that has had a text knows them.
-void add_models(request::CollectionConfig& config, const request::CollectionConfig& from);
+// Replaces what the first shard has stored in `qdrant_settings` by what the catalogue says.
+void describe_layout(const Sharded& shards, base::JsonValue& settings);
 
 }  // namespace grape::net::cluster::gateway

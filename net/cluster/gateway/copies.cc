@@ -1,6 +1,7 @@
 #include "net/cluster/gateway/copies.h"
 
 #include "core/base/check.h"
+#include "core/engine/snapshot/vector_model.h"
 #include "net/cluster/gateway/collections.h"
 #include "net/cluster/gateway/regions.h"
 
@@ -48,7 +49,7 @@ Status merge_copy(host::Host& host, const Catalogue& catalogue, GroupId group, b
         info.config.qdrant_settings = whole.config.qdrant_settings;
         GRAPE_TRY(note_region_shards(catalogue, catalogue.collections.at(name),
                                      *info.config.qdrant_settings));
-        add_models(info.config, whole.config);
+        engine::snapshot::add_models(info.config, whole.config);
         GRAPE_ASSIGN(const auto create, creation_like(info, name));
         GRAPE_TRY(target(create).status());
         GRAPE_TRY(create_indexes(info, name, target));
@@ -98,6 +99,27 @@ Status copy_out(host::Host& host, const std::optional<std::string>& collection,
                       .status());
     }
     return use(*copy.database);
+}
+
+Result<base::JsonValue> describe_for_archive(host::Host& host, const std::string& name) {
+    Consistency consistency = {.read = Level::eventual};
+    const request::Request request = {request::GetCollection{name}, {}};
+    const Context context = {host, consistency, request};
+    GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, name));
+    base::JsonValue settings = base::JsonValue::make_object(), record;
+    describe_layout(shards, settings);
+    GRAPE_TRY(note_region_shards(shards.catalogue(), shards.collection(), settings));
+    base::JsonWriter out(record);
+    out.begin_object().key("name").value(std::string_view(name)).key("shards").begin_array();
+    for (const GroupId each : shards.collection().shards) out.value(each);
+    out.end_array().key("aliases").begin_array();
+    for (const auto& [alias, target] : shards.catalogue().aliases) {
+        if (target == name) out.value(std::string_view(alias));
+    }
+    out.end_array().key("settings").value(settings).key("removed").begin_array();
+    out.value(host::kOwnershipSetting).value(kRegionShardsSetting).value(request::kShardKeySetting);
+    out.end_array().end_object();
+    return record;
 }
 
 }  // namespace grape::net::cluster::gateway

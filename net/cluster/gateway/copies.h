@@ -13,4 +13,7 @@ namespace grape::net::cluster::gateway {
 base::Status copy_out(host::Host& host, const std::optional<std::string>& collection,
                       std::optional<uint64_t> shard_id, const UseDatabase& use);
 
+// Returns what the shards of a collection do not know about it (docs/formats/archive.md#clusters).
+base::Result<base::JsonValue> describe_for_archive(host::Host& host, const std::string& name);
+
 }  // namespace grape::net::cluster::gateway

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <thread>
 
+#include "core/engine/snapshot/vector_model.h"
 #include "net/cluster/gateway/sharded.h"
 #include "net/cluster/host/founding.h"
 #include "net/cluster/host/transfer.h"
@@ -141,7 +142,7 @@ Status replace_shard_by(host::Host& host, const Temporary& copy, const std::stri
     if (model != 0) {
         GRAPE_ASSIGN(reply::CollectionInfo live, settings_of(host, name, model));
         GRAPE_ASSIGN(before, fingerprint_of(live, name));
-        add_models(live.config, info.config);
+        engine::snapshot::add_models(live.config, info.config);
         info = std::move(live);
     }
     GRAPE_ASSIGN(const auto create, creation_like(info, name));

@@ -66,8 +66,8 @@ void Sharded::run_write(std::vector<Errand>& errands, Level level) const {
 }
 
 void Sharded::run_in_turn(std::vector<Errand>& errands, Level level, uint64_t until_ms) const {
-    host::LargeWrites& turns = context_.host.large_writes();
-    const auto end_turn = [](host::LargeWrites* of) { of->end(); };
+    LargeWrites& turns = context_.host.large_writes();
+    const auto end_turn = [](LargeWrites* of) { of->end(); };
     const auto is_refused = [](const Errand& each) {
         return each.exceeds_limit() || each.reply->status.code() == base::Code::full;
     };
@@ -75,7 +75,7 @@ void Sharded::run_in_turn(std::vector<Errand>& errands, Level level, uint64_t un
     for (; now_ms() < until_ms; std::this_thread::sleep_for(kPause)) {
         const std::optional<size_t> recent = turns.begin(now_ms());
         if (!recent) continue;
-        const std::unique_ptr<host::LargeWrites, decltype(end_turn)> turn(&turns, end_turn);
+        const std::unique_ptr<LargeWrites, decltype(end_turn)> turn(&turns, end_turn);
         if (needs_reports && *recent != 0) continue;
         const auto before = std::ranges::count_if(errands, is_refused);
         for (Errand& each : errands) {

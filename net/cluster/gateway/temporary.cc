@@ -50,10 +50,11 @@ Temporary::~Temporary() {
     base::remove_tree(path);
 }
 
-Status Temporary::open(const base::Path& other) {
+Status Temporary::open(const base::Path& other, const std::string& archive) {
     engine::OpenOptions options;
     options.path = other.empty() ? path : other;
     options.key = key;
+    options.archive = archive;
     options.background = false;
     options.memory_bytes_max = memory_bytes_max;
     options.durability = request::Durability::none;

@@ -18,7 +18,7 @@ class Temporary {
     Temporary& operator=(const Temporary&) = delete;
 
     // With `other`, opens that database instead, which is not deleted.
-    base::Status open(const base::Path& other = {});
+    base::Status open(const base::Path& other = {}, const std::string& archive = "");
     Place place() const;
 
     const base::Path path;

@@ -7,13 +7,13 @@
 #include "core/base/path.h"
 #include "core/base/thread.h"
 #include "net/cluster/host/journal.h"
-#include "net/cluster/host/large_writes.h"
 #include "net/cluster/host/locator.h"
 #include "net/cluster/host/log_store.h"
 #include "net/cluster/host/mailbox.h"
 #include "net/cluster/host/meter.h"
 #include "net/cluster/host/shards.h"
 #include "net/cluster/host/write_gate.h"
+#include "net/cluster/large_writes.h"
 #include "net/cluster/link/spans.h"
 #include "net/cluster/repair/own_tasks.h"
 #include "net/cluster/revival.h"
@@ -83,6 +83,7 @@ class Host {
     // Removes what was deleted before this call from the files of all nodes (erasure.cc).
     base::Status erase_deleted();
     const Shards& shards() const { return shards_; }
+    void set_archived(ReplicaKey key, bool is_wanted) { shards_.set_archived(key, is_wanted); }
     // Returns a new path for temporary files. They are deleted at the next start.
     base::Path scratch_path() { return shards_.scratch_path(); }
     uint16_t port() const { return network_.port(); }

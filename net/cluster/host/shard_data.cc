@@ -155,7 +155,7 @@ Status ShardData::open() {
                                       .counts_indexes = is_limited}));
     };
     trimmed_.reset();
-    GRAPE_ASSIGN(std::shared_ptr<engine::Database> database, engine::Database::open(options));
+    GRAPE_ASSIGN(std::shared_ptr<engine::Database> database, open_database(options));
     GRAPE_TRY(database->sync());
     GRAPE_ASSIGN(applied_, database->last_commit());
     return publish(std::move(database));

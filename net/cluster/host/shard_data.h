@@ -45,6 +45,7 @@ struct Surroundings {
     std::function<void(GroupId child)> fork;  // must copy the data as it is now
     MemoryShares* memory = nullptr;
     bool is_random_part = false;  // as in engine::snapshot::Sizes
+    std::string archive = {};     // of the cluster; may be empty
 };
 
 // A state of a replica that can be copied while this object exists and the database stays open.
@@ -65,6 +66,10 @@ class ShardData {
     base::Status remove(const base::Path& trash);
     // Opens the database again if its share of the memory has changed.
     base::Status fit_memory();
+    // Opens it again if it must begin or cease to write a part of the archive. A failure of the
+    // archive is no error, but archive_failure() returns it.
+    base::Status set_archived(GroupId group, bool is_wanted);
+    base::Status archive_failure() const;
     uint64_t applied() const { return applied_; }
     // A refused command is only a result. After an error, the job can be repeated if the database
     // is closed first. Adds the result of each entry, up to the one that has failed.
@@ -139,6 +144,9 @@ class ShardData {
     std::optional<Measurement> measure_now() const;
     base::Result<raft::Data> run(const raft::Entry& entry);
     base::Result<reply::Reply> write(std::string_view command, const request::Request& request);
+    // shard_archive.cc
+    base::Result<std::unique_ptr<engine::Database>> open_database(engine::OpenOptions options);
+    void note_archive(const base::Status& outcome);
     // shard_split.cc
     base::Result<raft::Data> run(const SplitStep& step);
     base::Result<bool> trim(const SplitStep& step);
@@ -160,6 +168,7 @@ class ShardData {
     mutable base::Mutex mutex_;
     std::shared_ptr<const Open> open_ GRAPE_GUARDED_BY(mutex_);     // null: closed
     mutable uint64_t taken_failures_ GRAPE_GUARDED_BY(mutex_) = 0;  // of the open database
+    base::Status archive_failure_ GRAPE_GUARDED_BY(mutex_);
 };
 
 }  // namespace grape::net::cluster::host

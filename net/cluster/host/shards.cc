@@ -113,20 +113,20 @@ void Shards::follow(std::shared_ptr<const Catalogue> catalogue, NodeId self) {
         return each.first != kMetadataGroup && each.second.data_on(self) != 0;
     };
     if (memory_.divide(static_cast<uint64_t>(std::ranges::count_if(catalogue->shards, is_here)))) {
-        for (const ReplicaId each : replicas()) fit_memory(each);
+        for (const ReplicaId each : replicas()) reopen(each, &ShardData::fit_memory);
     }
     const base::MutexLock lock(mutex_);
     catalogue_.swap(catalogue);
 }
 
 // On a nearly full disk, a closed database might not open again.
-void Shards::fit_memory(ReplicaId replica) {
+void Shards::reopen(ReplicaId replica, std::function<Status(ShardData&)> change) {
     const LanePointer lane = find_lane(replica);
     if (lane == nullptr) return;
-    enqueue(lane, [this, &lane = *lane, replica] {
+    enqueue(lane, [this, &lane = *lane, replica, change = std::move(change)] {
         if (lane.is_dropped || !check_disk().ok()) return Status();
         const uint64_t applied = lane.data.applied();
-        GRAPE_TRY(lane.data.fit_memory());
+        GRAPE_TRY(change(lane.data));
         if (lane.data.applied() >= applied) return Status();
         return Status::make_io("replica ", replica, ": has lost applied entries");
     });
@@ -140,6 +140,7 @@ Surroundings Shards::surroundings_of(ReplicaId replica) {
                         [](const raft::Data&) {},
                         [this, replica](GroupId child) { fork(replica, child); },
                         &memory_};
+    out.archive = options_.archive;
     for (const auto& [group, shard] : catalogue_->shards) {
         if (group == kMetadataGroup || std::ranges::count(shard.hosts, replica) == 0) continue;
         const Collection& collection = catalogue_->collections.at(shard.collection);

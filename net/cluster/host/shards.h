@@ -43,6 +43,8 @@ class Shards {
     base::Status set_aside(ReplicaId replica);
     // Reports the measurement if it may have changed, and the command for expired points.
     void inspect(ReplicaKey key, bool looks_for_expired);
+    // As in ShardData.
+    void set_archived(ReplicaKey key, bool is_wanted);
     // Repeats the failed jobs whose pause is over. Must be called regularly.
     void resume();
     // Returns an error while the last apply or fetch of the replica has failed.
@@ -122,7 +124,8 @@ class Shards {
     LanePointer lane_of(ReplicaId replica);
     LanePointer find_lane(ReplicaId replica) const;
     Surroundings surroundings_of(ReplicaId replica) GRAPE_REQUIRES(mutex_);
-    void fit_memory(ReplicaId replica);
+    // `change` may close and open the data.
+    void reopen(ReplicaId replica, std::function<base::Status(ShardData&)> change);
     void enqueue(const LanePointer& lane, std::function<base::Status()> work);
     void run_next(const LanePointer& lane);
     void schedule(const LanePointer& lane) GRAPE_REQUIRES(mutex_);

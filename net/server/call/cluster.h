@@ -78,6 +78,8 @@ class Cluster : public rest::KeyStates {
     virtual base::Status check_ready() const = 0;
     // Returns the metrics in the format of Prometheus.
     virtual std::string metrics() const = 0;
+    // Returns nothing unless the node has an archive.
+    virtual std::optional<engine::archive::Progress> archive() const = 0;
     // Ends the running requests.
     virtual base::Status stop() = 0;
 };

@@ -94,7 +94,8 @@ std::string quota_metrics(Quotas& quotas) {
 }
 
 std::string archive_metrics(const Services& services) {
-    const base::Result<engine::Health> health = services.database->health();
+    base::Result<engine::Health> health = services.database->health();
+    if (health.ok() && services.cluster != nullptr) health->archive = services.cluster->archive();
     if (!health.ok() || !health->archive) return "";
     const engine::archive::Progress& archive = *health->archive;
     constexpr std::string_view kSent = "grape_archive_sent_bytes_total";

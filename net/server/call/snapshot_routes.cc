@@ -4,7 +4,9 @@
 #include <charconv>
 #include <utility>
 
+#include "core/base/datetime.h"
 #include "core/base/split.h"
+#include "core/engine/archive/address.h"
 #include "core/request/json_object.h"
 #include "core/request/strict_mode.h"
 #include "core/request/validate.h"
@@ -104,7 +106,8 @@ struct SnapshotCall {
     HttpReply reply_true(const Status& status) const {
         return status.ok() ? reply(JsonValue::of(true)) : rest::operation_error(status);
     }
-    HttpReply restore(const snapshots::Store::Source& source, std::string_view checksum) const {
+    HttpReply restore(const snapshots::Store::Source& source, std::string_view checksum,
+                      engine::OpenOptions archive = {}) const {
         const auto is_digit = [](unsigned char each) { return std::isxdigit(each) != 0; };
         if (!checksum.empty() &&
             (checksum.size() != 64 || !std::ranges::all_of(checksum, is_digit))) {
@@ -116,10 +119,10 @@ struct SnapshotCall {
                 return Status::make_cancelled("the client has left");
             return services.cluster == nullptr ? Status() : services.cluster->check_disk();
         };
-        return reply_true(
-            services.snapshots.restore(target_of(services, collection, shard_id),
-                                       {collection, source, checksum, check,
-                                        rest::parameter(match.query, "from_collection")}));
+        return reply_true(services.snapshots.restore(
+            target_of(services, collection, shard_id),
+            {collection, source, checksum, check, rest::parameter(match.query, "from_collection"),
+             std::move(archive)}));
     }
 };
 
@@ -204,6 +207,32 @@ Result<Recovery> read_recovery(std::string_view text) {
     return out;
 }
 
+// Only the moment is taken from the client, so it cannot make the server contact another store.
+HttpReply recover_from_archive(const SnapshotCall& call, const std::string& location) {
+    using engine::archive::Address;
+    const std::string& own = call.services.settings.archive;
+    const Result<Address> given = Address::read(location, Address::Use::read,
+                                                base::Clock::system().wall_ms()),
+                          allowed = Address::read(own, Address::Use::read, 0);
+    if (allowed.ok() && !given.ok()) return call.reply(given.status());
+    if (!allowed.ok() || given->store->address() != allowed->store->address()) {
+        return call.reply(Status::make_invalid(
+            "location: must begin with file://, http:// or https://, or be the server's archive"));
+    }
+    if (call.shard_id)
+        return call.reply(
+            Status::make_invalid("location: an archive restores only whole collections"));
+    std::string moment = own + (own.find('?') == own.npos ? '?' : '&');
+    if (given->wish.wall_ms) moment += base::cat("at=", base::time_text(*given->wish.wall_ms), '&');
+    if (given->wish.commit) moment += base::cat("commit=", *given->wish.commit);
+    engine::OpenOptions source;
+    source.path = base::Path(moment).read_only();
+    source.logger = [&log = call.services.log](base::LogLevel level, std::string_view message) {
+        log.write(level, "restore", {{"message", message}});
+    };
+    return call.restore({}, "", std::move(source));
+}
+
 HttpReply recover_from_location(const SnapshotCall& call, std::string_view body) {
     constexpr std::string_view kFileScheme = "file://";
     const Result<Recovery> recovery = read_recovery(body);
@@ -211,10 +240,8 @@ HttpReply recover_from_location(const SnapshotCall& call, std::string_view body)
     const std::string& location = recovery->location;
     if (location.starts_with(kFileScheme))
         return recover_from_file(call, location.substr(kFileScheme.size()), recovery->checksum);
-    if (!location.starts_with("http://") && !location.starts_with("https://")) {
-        return call.reply(
-            Status::make_invalid("location: must begin with file://, http:// or https://"));
-    }
+    if (!location.starts_with("http://") && !location.starts_with("https://"))
+        return recover_from_archive(call, location);
     if (!call.services.settings.recover_from_urls) {
         return call.reply(
             Status::make_readonly("location: URLs are not allowed; upload the snapshot, or set "

@@ -8,6 +8,7 @@
 
 #include "core/base/split.h"
 #include "core/request/bm25_options.h"
+#include "net/cluster/gateway/archive_keeper.h"
 #include "net/cluster/gateway/copies.h"
 #include "net/cluster/gateway/janitor.h"
 #include "net/cluster/gateway/restores.h"
@@ -41,6 +42,7 @@ net::cluster::host::Options options_of(const settings::Settings& settings,
     out.directory = settings.storage_path;
     out.token = settings.cluster_token;
     out.key = settings.encryption_key;
+    out.archive = settings.archive;
     out.other_token = settings.alternative_token;
     out.other_key = settings.alternative_encryption_key;
     out.host = settings.peer_host;
@@ -148,8 +150,10 @@ class ClusterNode final : public call::Cluster {
 
     Host& host() { return host_; }
     Status start() {
+        GRAPE_TRY(keeper_.read_address());
         GRAPE_TRY(host_.start());
         GRAPE_TRY(janitor_.start());
+        GRAPE_TRY(keeper_.start());
         return net::cluster::gateway::take_over_database(host_, defaults_);
     }
 
@@ -306,7 +310,7 @@ class ClusterNode final : public call::Cluster {
 
     std::optional<rest::HttpReply> run_route(const rest::Match& match,
                                              std::string_view body) override {
-        return run_cluster_route(host_, match, body);
+        return run_cluster_route(host_, match, body, archive());
     }
 
     Status copy_out(const std::optional<std::string>& collection, std::optional<uint64_t> shard_id,
@@ -324,7 +328,12 @@ class ClusterNode final : public call::Cluster {
     Status check_disk() override { return host_.shards().check_disk(); }
 
     std::string metrics() const override { return cluster_metrics(host_); }
-    Status stop() override { return janitor_.stop(); }
+    std::optional<engine::archive::Progress> archive() const override { return keeper_.progress(); }
+    Status stop() override {
+        Status stopped = janitor_.stop();
+        keeper_.stop();
+        return stopped;
+    }
 
   private:
     struct KnownTexts {
@@ -358,6 +367,7 @@ class ClusterNode final : public call::Cluster {
     }
 
     Host host_;
+    net::cluster::gateway::ArchiveKeeper keeper_{host_};
     net::cluster::gateway::Janitor janitor_{host_};
     const net::cluster::gateway::Defaults defaults_;
     base::Mutex mutex_;
@@ -379,8 +389,6 @@ Result<std::unique_ptr<call::Cluster>> open(const settings::Settings& settings,
             "cluster.token: is set, but this is not the directory of a node; use --join or "
             "--bootstrap");
     }
-    if (!settings.archive.empty())
-        return Status::make_invalid("storage.archive: a cluster has no archive yet; use snapshots");
     if (settings.cluster_token.size() < kTokenBytesMin) {
         return Status::make_invalid(
             "cluster.token: a node needs the secret of its cluster, with at least ", kTokenBytesMin,

@@ -215,9 +215,11 @@ Health::Check check_cluster(const View& view) {
     return {HealthLevel::healthy, "all nodes and shards work"};
 }
 
-rest::HttpReply node_health(const Host& host) {
+rest::HttpReply node_health(const Host& host,
+                            const std::optional<engine::archive::Progress>& archive) {
     const std::shared_ptr<const View> view = host.view();
     Health sum = {};
+    sum.archive = archive;
     sum.store = sum.background = sum.memory = sum.search =
         sum.disk = {HealthLevel::healthy, "no replica reports a problem"};
     if (const Status room = host.shards().check_disk(); !room.ok())
@@ -284,11 +286,12 @@ std::string consensus_metrics(const View& view) {
 
 }  // namespace
 
-std::optional<rest::HttpReply> run_cluster_route(Host& host, const rest::Match& match,
-                                                 std::string_view body) {
+std::optional<rest::HttpReply> run_cluster_route(
+    Host& host, const rest::Match& match, std::string_view body,
+    const std::optional<engine::archive::Progress>& archive) {
     const std::string_view operation = match.route->operation;
     if (operation == "cluster_status") return reply_with(describe_cluster(*host.view()));
-    if (operation == "health") return node_health(host);
+    if (operation == "health") return node_health(host, archive);
     if (operation == "remove_peer") return reply_true(drain(host, match.part("peer_id")));
     if (operation == "update_collection_cluster") {
         const std::optional<Status> changed =

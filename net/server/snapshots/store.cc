@@ -105,8 +105,9 @@ Result<std::string> choose_collection(engine::Database& snapshot, const Store::R
                                 wanted, "'; the parameter from_collection chooses one");
 }
 
+constexpr uint64_t kPageBytesMax = 300u << 20;  // enough for the largest point
+
 Status open_unpacked(engine::OpenOptions options, const UseDatabase& use) {
-    constexpr uint64_t kPageBytesMax = 300u << 20;  // enough for the largest point
     options.sizes.reply_bytes_max = kPageBytesMax;
     options.create_if_missing = false;
     options.background = false;
@@ -131,6 +132,14 @@ Status Store::restore(const WithDatabase& with_database, const Restore& restore)
     if (turn.earlier() != 0)
         return Status::make_busy("another snapshot is being restored; try again");
     return with_database([&](engine::Database& database) {
+        if (engine::OpenOptions source = restore.archive; !source.path.empty()) {
+            source.key = key_;
+            source.memory_bytes_max = memory_bytes_max_;
+            source.sizes.reply_bytes_max = kPageBytesMax;
+            return database.restore_collection(
+                source, {restore.from.empty() ? restore.collection : restore.from,
+                         restore.collection, [&] { return check_restore(restore); }});
+        }
         return unpack(restore, [&](engine::Database& snapshot) -> Status {
             GRAPE_ASSIGN(const std::string from, choose_collection(snapshot, restore));
             return database.restore_collection(

@@ -72,6 +72,8 @@ class Store {
         std::function<base::Status()> check;
         std::string from =
             {};  // a collection of the snapshot; empty: its only one, or `collection`
+        // Unless its path is empty, this is opened instead of `source`, with the key of the server.
+        engine::OpenOptions archive = {};
     };
     // Creates or replaces a collection from a snapshot. Returns Code::busy while another one is
     // being restored.

@@ -8,7 +8,7 @@
 
 #include "core/base/mutex.h"
 
-namespace grape::net::cluster::host {
+namespace grape::net::cluster {
 
 class LargeWrites {
   public:
@@ -39,4 +39,4 @@ class LargeWrites {
     std::vector<uint64_t> ends_ms_ GRAPE_GUARDED_BY(mutex_);
 };
 
-}  // namespace grape::net::cluster::host
+}  // namespace grape::net::cluster

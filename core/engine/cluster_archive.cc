@@ -1,0 +1,230 @@
+#include "core/engine/cluster_archive.h"
+
+#include <algorithm>
+#include <charconv>
+
+#include "core/base/datetime.h"
+#include "core/base/random.h"
+#include "core/base/split.h"
+#include "core/engine/database.h"
+#include "core/rest/url.h"
+
+namespace grape::engine::archive {
+
+using base::cat;
+using base::JsonValue;
+using base::Result;
+using base::Status;
+namespace stored = storage::archive;
+
+namespace {
+
+constexpr std::string_view kPartFolder = "shards/";
+
+// Returns nothing for other names than those of new_part_name().
+std::optional<uint64_t> shard_of_part(std::string_view name) {
+    uint64_t shard = 0;
+    const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), shard);
+    name.remove_prefix(static_cast<size_t>(end - name.data()));
+    const bool fits = error == std::errc() && name.size() > 1 && name.front() == '-' &&
+                      name.find_first_not_of("0123456789", 1) == name.npos;
+    return fits ? std::optional(shard) : std::nullopt;
+}
+
+// A cache or a copy has room for one archive, and each shard has its own moment.
+bool is_for_parts(std::string_view parameter) {
+    const std::string name = rest::decode_percent(base::take_until('=', parameter));
+    return std::ranges::none_of(std::array{"", "at", "follow", "cache", "cache_size", "copy"},
+                                [&name](const char* each) { return name == each; });
+}
+
+}  // namespace
+
+std::string address_of_part(std::string_view address, const std::string& name) {
+    std::string_view place = base::take_until('?', address);
+    while (place.ends_with('/')) place.remove_suffix(1);
+    std::string out = cat(place, '/', kPartFolder, name, '?');
+    while (!address.empty()) {
+        if (const std::string_view each = base::take_until('&', address); is_for_parts(each))
+            out += cat(each, '&');
+    }
+    return out;
+}
+
+Result<std::string> new_part_name(uint64_t shard) {
+    GRAPE_ASSIGN(const uint64_t random, base::random_id());
+    return cat(shard, '-', random);
+}
+
+Result<std::optional<ClusterArchive>> ClusterArchive::open(const std::string& address,
+                                                           storage::objects::Stop stop) {
+    ClusterArchive out;
+    out.text_ = address;
+    out.stop_ = std::move(stop);
+    GRAPE_ASSIGN(out.given_,
+                 Address::read(address, Address::Use::read, base::Clock::system().wall_ms()));
+    storage::objects::ObjectStore& store = *out.given_.store;
+    const Result<storage::objects::Versioned> head = store.get(stored::kHeadName, out.stop_);
+    if (!head.ok() && head.status().code() != base::Code::not_found) return head.status();
+    if (!head.ok() || !stored::decode_cluster_head(head->bytes))
+        return std::optional<ClusterArchive>();
+    if (out.given_.wish.commit)
+        return Status::make_invalid("commit: each shard of a cluster has its own; name a time");
+    const auto take = [&out](const storage::objects::Listed& listed) {
+        std::string_view rest = std::string_view(listed.name).substr(kPartFolder.size());
+        const std::string_view name = base::take_until('/', rest);
+        if (const auto shard = shard_of_part(name)) out.names_[*shard].emplace_back(name);
+        return true;
+    };
+    GRAPE_TRY(store.list(std::string(kPartFolder), "", take, out.stop_));
+    return std::optional(std::move(out));
+}
+
+std::vector<uint64_t> ClusterArchive::shards() const {
+    std::vector<uint64_t> out;
+    for (const auto& [shard, names] : names_) out.push_back(shard);
+    return out;
+}
+
+Result<std::span<const ClusterArchive::Part>> ClusterArchive::parts_of(uint64_t shard) {
+    if (const auto known = parts_.find(shard); known != parts_.end())
+        return std::span<const Part>(known->second);
+    std::vector<Part> parts;
+    for (const std::string& name : names_[shard]) {
+        Part& part =
+            parts.emplace_back(Part{name, address_of_part(text_, name), shard, {}, {}, {}});
+        GRAPE_ASSIGN(part.store, Address::read(part.address, Address::Use::read, 0));
+        Result<stored::StoredHead> newest = stored::read_head(*part.store.store, stop_);
+        if (newest.status().code() == base::Code::not_found) continue;
+        GRAPE_TRY(newest.status());
+        part.head = std::move(newest->head);
+        GRAPE_ASSIGN(const auto periods, stored::list_periods(*part.store.store, part.head, stop_));
+        part.spans = stored::spans_of(periods);
+    }
+    return std::span<const Part>(parts_[shard] = std::move(parts));
+}
+
+// The commits of a shard are the entries of its log, so its parts can be compared by them. A
+// replica that catches up gives late times to old commits. Each part of the list begins anew.
+Result<std::optional<ClusterArchive::Choice>> ClusterArchive::choose(uint64_t shard,
+                                                                     uint64_t wall_ms,
+                                                                     const std::string& key) {
+    const auto rank = shard == kListShard ? &stored::Moment::wall_ms : &stored::Moment::commit;
+    GRAPE_ASSIGN(const std::span<const Part> parts, parts_of(shard));
+    std::optional<Choice> best;
+    std::optional<stored::Moment> next;
+    bool is_covered = false;
+    for (const Part& part : parts) {
+        const auto later = std::ranges::find_if(
+            part.spans, [wall_ms](const auto& each) { return each.first.wall_ms > wall_ms; });
+        if (later != part.spans.end() && (!next || later->first.wall_ms < next->wall_ms))
+            next = later->first;
+        if (later == part.spans.begin()) continue;
+        stored::Moment moment = std::prev(later)->last;
+        if (moment.wall_ms > wall_ms) {
+            is_covered = true;
+            GRAPE_ASSIGN(const auto keys, stored::unseal(part.head, part.name, key));
+            const auto fetcher =
+                std::make_shared<stored::Fetcher>(part.store.store, nullptr, stop_);
+            GRAPE_ASSIGN(const stored::Found found,
+                         stored::find_state(fetcher, part.head, {.wall_ms = wall_ms},
+                                            stored::store_key_of(keys), stop_));
+            moment = found.state->moment();
+        }
+        if (!best || moment.*rank > best->moment.*rank)
+            best = {cat(part.address, "commit=", moment.commit), moment};
+    }
+    if (best && next && !is_covered && next->commit > best->moment.commit)
+        best->gap_until_ms = next->wall_ms;
+    return best;
+}
+
+Result<std::optional<ClusterArchive::List>> ClusterArchive::read_list(uint64_t wall_ms,
+                                                                      const std::string& key) {
+    GRAPE_ASSIGN(const std::optional<Choice> chosen, choose(kListShard, wall_ms, key));
+    if (!chosen) return std::optional<List>();
+    OpenOptions options;
+    options.path = base::Path(chosen->address).read_only();
+    options.key = key;
+    GRAPE_ASSIGN(const std::unique_ptr<Database> database, Database::open(options));
+    List out = {chosen->moment.wall_ms, {}};
+    request::ScrollPoints scroll;
+    scroll.collection = kListName;
+    do {
+        GRAPE_ASSIGN(const reply::Reply reply, database->execute({scroll, {}}));
+        const auto& page = std::get<reply::ScrollReply>(reply.body);
+        for (const reply::ReplyPoint& point : page.points) {
+            JsonValue record = payload::decode_payload(payload::PayloadView(*point.payload));
+            for (const char* const member : {"name", "shards", "aliases", "settings", "removed"}) {
+                if (record.find(member) == nullptr)
+                    return Status::make_corrupt(given_.store->address(), ": malformed list");
+            }
+            const std::string name = record.find("name")->as_string();
+            out.records[name] = std::move(record);
+        }
+        scroll.offset = page.next_page_offset;
+    } while (scroll.offset);
+    return std::optional(std::move(out));
+}
+
+Status ClusterArchive::find_moments(Collection& out, const std::string& key) {
+    std::vector<std::string> moments, warnings;
+    for (const JsonValue& shard : std::as_const(out.record).find("shards")->items()) {
+        GRAPE_ASSIGN(const auto chosen, choose(shard.as_unsigned(), wanted_ms(), key));
+        if (!chosen) return {};
+        moments.push_back(chosen->address);
+        if (!chosen->gap_until_ms) continue;
+        warnings.push_back(cat("a shard of '", out.name, "' has no moment between ",
+                               base::time_text(chosen->moment.wall_ms), " and ",
+                               base::time_text(*chosen->gap_until_ms), ", and gets the first"));
+    }
+    out.moments = std::move(moments);
+    out.warnings = std::move(warnings);
+    return {};
+}
+
+// New shards have no moment until their first state has arrived. After a split or a restore, the
+// shards that they have replaced are the next best.
+Result<ClusterArchive::Collection> ClusterArchive::find_collection(List list,
+                                                                   const std::string& name,
+                                                                   const std::string& key) {
+    constexpr int kListsMax = 16;
+    Collection out = {name, list.records.at(name), {}};
+    GRAPE_TRY(find_moments(out, key));
+    for (int count = 0; out.moments.empty() && count < kListsMax; ++count) {
+        const uint64_t changed_ms = list.wall_ms;
+        GRAPE_ASSIGN(std::optional<List> earlier, read_list(changed_ms - 1, key));
+        if (!earlier || !earlier->records.contains(name)) break;
+        list = *std::move(earlier);
+        out.record = list.records.at(name);
+        GRAPE_TRY(find_moments(out, key));
+        if (out.moments.empty()) continue;
+        out.warnings.push_back(cat("'", name, "' lacks its writes since about ",
+                                   base::time_text(changed_ms),
+                                   ", because its new shards had not arrived"));
+    }
+    if (out.moments.empty())
+        out.warnings = {cat("'", name, "' cannot be restored: a shard has no moment at that time")};
+    return out;
+}
+
+Result<std::vector<ClusterArchive::Collection>> ClusterArchive::collections(const std::string& key,
+                                                                            std::string_view only) {
+    GRAPE_ASSIGN(const std::optional<List> list, read_list(wanted_ms(), key));
+    if (!list) {
+        return Status::make_not_found(given_.store->address(), ": has no moment",
+                                      given_.wish.wall_ms ? " up to that time" : " yet");
+    }
+    std::vector<Collection> out;
+    for (const auto& [name, record] : list->records) {
+        const auto is_wanted = [only](const JsonValue& each) { return each.as_string() == only; };
+        if (!only.empty() && only != name &&
+            std::ranges::none_of(record.find("aliases")->items(), is_wanted))
+            continue;
+        GRAPE_ASSIGN(out.emplace_back(),
+                     find_collection({list->wall_ms, {{name, record}}}, name, key));
+    }
+    return out;
+}
+
+}  // namespace grape::engine::archive

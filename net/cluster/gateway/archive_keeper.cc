@@ -1,0 +1,265 @@
+#include "net/cluster/gateway/archive_keeper.h"
+
+#include <algorithm>
+
+#include "core/base/checksum.h"
+#include "core/base/nomem.h"
+#include "core/engine/cluster_archive.h"
+#include "net/cluster/gateway/archive_expiry.h"
+#include "net/cluster/gateway/copies.h"
+#include "storage/archive/shipper.h"
+
+namespace grape::net::cluster::gateway {
+
+using base::JsonValue;
+using base::Result;
+using base::Status;
+using engine::archive::kListName;
+using engine::archive::Progress;
+using link::monotonic_ms;
+
+namespace {
+
+constexpr uint64_t kRoundMs = 250, kClaimEveryMs = 5000, kAnswerMs = 5000, kAttemptEveryMs = 10'000;
+// A restart is shorter than the first. The second lets a replica that has returned catch up.
+constexpr uint64_t kStandInAfterMs = 15'000, kStandInForMs = 60'000;
+
+bool can_archive(const View& view, GroupId group, ReplicaId replica) {
+    if (view.silence_ms(node_of(replica)) >= kStandInAfterMs) return false;
+    const ReplicaReport* report = view.report_of(group, replica);
+    return report == nullptr || (!report->is_stalled && !report->is_faulty);
+}
+
+void add_progress(Progress& sum, const std::optional<engine::Health>& part) {
+    if (!part || !part->archive) return;
+    sum.lag_ms = std::max(sum.lag_ms, part->archive->lag_ms);
+    sum.sent_bytes += part->archive->sent_bytes;
+    if (sum.failure.ok()) sum.failure = part->archive->failure;
+}
+
+// Returns the payloads of the list, by their ids.
+Result<std::map<uint64_t, std::string>> list_collections(host::Host& host) {
+    std::map<uint64_t, std::string> out;
+    const std::shared_ptr<const Catalogue> catalogue = host.view()->catalogue;
+    for (const std::string& name : catalogue->names()) {
+        GRAPE_ASSIGN(const JsonValue record, describe_for_archive(host, name));
+        out[base::checksum(name)] = payload::encode_payload_value(record);
+    }
+    return out;
+}
+
+request::BatchUpdate changes_between(const std::map<uint64_t, std::string>& old,
+                                     const std::map<uint64_t, std::string>& next) {
+    request::UpsertPoints upsert;
+    request::DeletePoints removal;
+    upsert.collection = removal.collection = kListName;
+    for (const auto& [id, record] : next) {
+        if (!old.contains(id) || old.at(id) != record)
+            upsert.points.push_back({payload::PointId::number(id), {}, record});
+    }
+    for (const auto& [id, record] : old) {
+        if (!next.contains(id)) removal.selection.ids.push_back(payload::PointId::number(id));
+    }
+    return {kListName, {std::move(upsert), std::move(removal)}};
+}
+
+}  // namespace
+
+Status ArchiveKeeper::read_address() {
+    using engine::archive::Address;
+    if (host_.options().archive.empty()) return {};
+    if (!engine::archive::kHasArchives) return engine::archive::lacks_archives();
+    GRAPE_ASSIGN(address_, Address::read(host_.options().archive, Address::Use::write, 0));
+    if (address_.disk_bytes_max != 0 || address_.takes_over)
+        return Status::make_invalid("archive: a cluster cannot use disk and take_over");
+    const base::MutexLock lock(mutex_);
+    progress_.address = address_.store->address();
+    progress_.option = host_.options().archive;
+    progress_.usual_lag_ms = address_.interval_ms;
+    progress_.writes = true;
+    return {};
+}
+
+Status ArchiveKeeper::start() {
+    return address_.store == nullptr ? Status() : thread_.start("grape-keeper", [this] { run(); });
+}
+
+void ArchiveKeeper::stop() {
+    is_stopping_ = true;
+    closing_.close();
+    if (thread_.running()) thread_.join();
+    list_.reset();
+}
+
+std::optional<Progress> ArchiveKeeper::progress() const {
+    const base::MutexLock lock(mutex_);
+    return progress_.writes ? std::optional(progress_) : std::nullopt;
+}
+
+storage::objects::Stop ArchiveKeeper::within(uint64_t wait_ms) const {
+    return [this, end_ms = monotonic_ms() + wait_ms] {
+        if (is_stopping_) return Status::make_closed("the node is stopping");
+        return monotonic_ms() < end_ms
+                   ? Status()
+                   : Status::make_io(address_.store->address(), ": no answer in time");
+    };
+}
+
+void ArchiveKeeper::run() {
+    for (std::string last_failure; closing_.wait(kRoundMs);) {
+        Progress sum = *progress();
+        sum.lag_ms = sum.sent_bytes = 0;
+        sum.failure = {};
+        const Status done = base::catch_nomem([&] { return step(sum); });
+        if (!done.ok() && done.message() != last_failure && host_.check_running().ok())
+            base::log(host_.options().logger, base::LogLevel::warning,
+                      "archive: " + done.message());
+        last_failure = done.message();
+        if (sum.failure.ok()) sum.failure = done;
+        const base::MutexLock lock(mutex_);
+        progress_ = std::move(sum);
+    }
+}
+
+Status ArchiveKeeper::step(Progress& sum) {
+    const std::shared_ptr<const View> view = host_.view();
+    if (view->catalogue->format < 5) return needs_upgrade();
+    if (claimed_ms_ == 0 || (!claimed_.ok() && monotonic_ms() >= claimed_ms_ + kClaimEveryMs))
+        static_cast<void>(claim());
+    std::erase_if(duties_,
+                  [&](const auto& each) { return !view->catalogue->find_shard(each.first); });
+    Status first;
+    for (const auto& [group, shard] : view->catalogue->shards) {
+        if (group == kMetadataGroup || !shard.is_listed() || is_staged(shard.collection)) continue;
+        if (Status followed = follow_shard(*view, group, sum); first.ok()) first = followed;
+    }
+    if (!is_chosen(*view, kMetadataGroup)) {
+        list_.reset();
+    } else if (claimed_.ok()) {
+        if (Status followed = follow_list(); first.ok()) first = followed;
+        if (list_) {
+            const Result<engine::Health> health = list_->database->health();
+            add_progress(sum, health.ok() ? std::optional(*health) : std::nullopt);
+        }
+        if (first.ok()) first = expire_parts();
+    }
+    return claimed_.ok() ? first : claimed_;
+}
+
+// This also tells whether the store answers, before a replica would wait for it.
+Status ArchiveKeeper::claim() {
+    using storage::archive::kHeadName;
+    const uint64_t id = host_.view()->catalogue->cluster_id;
+    const storage::objects::Stop stop = within(kAnswerMs);
+    storage::objects::ObjectStore& store = *address_.store;
+    Result<storage::objects::Versioned> head = store.get(kHeadName, stop);
+    if (head.status().code() == base::Code::not_found) {
+        const auto made =
+            store.replace(kHeadName, storage::archive::encode_cluster_head(id), "", stop);
+        head = made.ok() || made.status().code() == base::Code::conflict
+                   ? store.get(kHeadName, stop)
+                   : made.status();
+    }
+    claimed_ = head.status();
+    if (head.ok() && storage::archive::decode_cluster_head(head->bytes) != id) {
+        claimed_ = Status::make_exists(store.address(), ": another cluster or database writes ",
+                                       "this archive; choose another address");
+    }
+    claimed_ms_ = monotonic_ms();
+    return claimed_;
+}
+
+// The oldest replica that is able writes, because a new writer sends all files.
+bool ArchiveKeeper::is_chosen(const View& view, GroupId group) {
+    const Replicas& settled = view.catalogue->shards.at(group).settled;
+    const ReplicaId own = replica_on(settled, view.self);
+    Duty& duty = duties_[group];
+    if (own == 0 || claimed_.code() == base::Code::exists) {
+        duty = {};
+        return false;
+    }
+    const auto goes_first = [&](ReplicaId each) {
+        return each < own && can_archive(view, group, each);
+    };
+    // Without a majority, it is rather this node that is cut off.
+    const bool is_first = own == std::ranges::min(settled);
+    if (is_first || (std::ranges::none_of(settled, goes_first) && view.reaches_majority(group)))
+        duty.needed_ms = view.now_ms;
+    if (duty.needed_ms == 0 || view.now_ms > duty.needed_ms + kStandInForMs) duty = {};
+    if (duty.needed_ms != 0 && duty.since_ms == 0) duty.since_ms = view.now_ms;
+    return duty.since_ms != 0;
+}
+
+// A replica that is behind must not begin: it could have only a part of a restored collection.
+Status ArchiveKeeper::follow_shard(const View& view, GroupId group, Progress& sum) {
+    const Shard& shard = view.catalogue->shards.at(group);
+    const ReplicaId own = shard.data_on(view.self);
+    const std::shared_ptr<const host::ShardData> data = host_.shards().find(own);
+    const ReplicaReport *report = view.report_of(group, own), *leader = view.leader_of(group);
+    if (data == nullptr || report == nullptr) return {};
+    const std::optional<engine::Health> health = data->health();
+    // A replica that moves away writes until it is deleted.
+    const bool is_leaving = !has(shard.settled, own) && claimed_.code() != base::Code::exists;
+    const bool is_wanted = is_chosen(view, group) && !report->is_faulty;
+    const bool writes = health && health->archive && !health->archive->is_refused;
+    add_progress(sum, health);
+    Duty& duty = duties_[group];
+    if (is_wanted == writes || is_leaving) {
+        duty.since_ms = is_wanted ? view.now_ms : duty.since_ms;
+        return {};
+    }
+    if (is_wanted) {
+        sum.lag_ms = std::max(sum.lag_ms, view.now_ms - duty.since_ms);
+        if (duty.due_index == 0 && leader != nullptr)
+            duty.due_index = std::max({leader->commit, shard.fork_index, kSeedIndex});
+        if (duty.due_index == 0 || report->applied < duty.due_index || !claimed_.ok()) return {};
+        if (view.now_ms < duty.next_attempt_ms) return data->archive_failure();
+        if (monotonic_ms() >= claimed_ms_ + kClaimEveryMs) GRAPE_TRY(claim());
+        duty.next_attempt_ms = view.now_ms + kAttemptEveryMs;
+    }
+    host_.set_archived({group, own}, is_wanted);
+    return {};
+}
+
+// A new part is complete before it is archived, and no node writes a list that is out of date.
+Status ArchiveKeeper::follow_list() {
+    if (list_ && listed_index_ == host_.view()->catalogue->index) return {};
+    GRAPE_ASSIGN(const auto latest, host_.latest_catalogue(kAnswerMs));
+    auto next = list_collections(host_);
+    if (next.status().code() == base::Code::not_found) return {};  // it has changed again
+    GRAPE_TRY(next.status());
+    const auto write = [&]() -> Status {
+        if (list_)
+            return *next == listed_ ? Status()
+                                    : list_->place()(changes_between(listed_, *next)).status();
+        GRAPE_TRY(claim());
+        GRAPE_TRY(list_.emplace(host_).open());
+        GRAPE_TRY(list_->place()(request::CreateCollection{kListName, {}}).status());
+        GRAPE_TRY(list_->place()(changes_between({}, *next)).status());
+        GRAPE_TRY(list_->database->close());
+        GRAPE_ASSIGN(const auto part, engine::archive::new_part_name(engine::archive::kListShard));
+        return list_->open({}, engine::archive::address_of_part(host_.options().archive, part));
+    };
+    if (Status written = base::catch_nomem(write); !written.ok()) {
+        list_.reset();
+        claimed_ = written;  // so that the next attempt waits
+        return written;
+    }
+    listed_ = *std::move(next);
+    listed_index_ = latest->index;
+    return {};
+}
+
+// A long round would delay the list, so it ends early, and the next one continues soon.
+Status ArchiveKeeper::expire_parts() {
+    constexpr uint64_t kHourMs = 3'600'000, kRoundMsMax = 60'000;
+    if (monotonic_ms() < next_expiry_ms_) return {};
+    const uint64_t keep_ms = address_.keep_ms != 0 ? address_.keep_ms : storage::archive::kKeepMs;
+    GRAPE_ASSIGN(const auto catalogue, host_.latest_catalogue(kAnswerMs));
+    Status expired =
+        delete_unneeded_parts(host_.options().archive, *catalogue, within(kRoundMsMax));
+    next_expiry_ms_ = monotonic_ms() + std::min(keep_ms / 8, expired.ok() ? kHourMs : kRoundMsMax);
+    return expired;
+}
+
+}  // namespace grape::net::cluster::gateway

@@ -1,0 +1,90 @@
+// The part of ShardData and Shards that sends a replica to the archive of the cluster
+// (net/cluster/gateway/archive_keeper.h).
+#include "core/engine/cluster_archive.h"
+#include "net/cluster/host/shards.h"
+
+namespace grape::net::cluster::host {
+
+using base::Result;
+using base::Status;
+
+namespace {
+
+// The file has the address of the replica's part, without parameters. Copies of the data lack it.
+base::Path note_in(const base::Path& directory) {
+    return directory / ".archive";
+}
+
+std::string_view place_in(std::string_view address) {
+    return address.substr(0, address.find('?'));
+}
+
+// Returns "" unless the replica has a part in the archive at this address.
+std::string own_part(const base::Path& directory, const std::string& archive) {
+    constexpr uint64_t kBytesMax = 1u << 16;
+    if (archive.empty()) return "";
+    const auto file = base::File::open(note_in(directory), base::File::Mode::read, nullptr);
+    const Result<uint64_t> size = file.ok() ? file->size() : file.status();
+    std::string place(size.ok() ? std::min(*size, kBytesMax) : 0, '\0');
+    if (place.empty() || !file->read_at(0, base::as_mutable_bytes(place)).ok()) return "";
+    std::string address =
+        engine::archive::address_of_part(archive, place.substr(place.rfind('/') + 1));
+    return place_in(address) == place ? address : "";
+}
+
+Status note_new_part(const base::Path& directory, const std::string& archive, GroupId group) {
+    GRAPE_ASSIGN(const std::string name, engine::archive::new_part_name(group));
+    const std::string address = engine::archive::address_of_part(archive, name);
+    GRAPE_ASSIGN(base::File file,
+                 base::File::open(note_in(directory), base::File::Mode::create, nullptr));
+    GRAPE_TRY(file.write_at(0, base::as_bytes(place_in(address))));
+    return file.sync();
+}
+
+}  // namespace
+
+// The replica must work whatever has happened to the archive.
+Result<std::unique_ptr<engine::Database>> ShardData::open_database(engine::OpenOptions options) {
+    options.archive = own_part(directory_, node_.archive);
+    Result<std::unique_ptr<engine::Database>> database = engine::Database::open(options);
+    if (options.archive.empty()) return database;
+    note_archive(database.status());
+    if (database.ok()) return database;
+    options.archive.clear();
+    return engine::Database::open(options);
+}
+
+// A part that has only failed to open is tried again, so that failures leave no garbage.
+Status ShardData::set_archived(GroupId group, bool is_wanted) {
+    const std::optional<engine::Health> now = health();
+    if (!now) return {};
+    const bool is_refused =
+        now->archive ? now->archive->is_refused : archive_failure().code() == base::Code::exists;
+    if (is_wanted == now->archive.has_value() && !is_refused) return {};
+    Status noted;
+    if (!is_wanted || is_refused || own_part(directory_, node_.archive).empty()) {
+        noted = base::remove_file(note_in(directory_), nullptr);
+        if (noted.ok() && is_wanted) noted = note_new_part(directory_, node_.archive, group);
+    }
+    note_archive(noted);
+    if (!noted.ok()) return {};
+    GRAPE_TRY(close());
+    return open();
+}
+
+void ShardData::note_archive(const Status& outcome) {
+    const base::MutexLock lock(mutex_);
+    archive_failure_ = outcome;
+}
+
+Status ShardData::archive_failure() const {
+    const base::MutexLock lock(mutex_);
+    return archive_failure_;
+}
+
+void Shards::set_archived(ReplicaKey key, bool is_wanted) {
+    if (!failure_of(key.id).ok()) return;  // the work would pile up
+    reopen(key.id, [=](ShardData& data) { return data.set_archived(key.group, is_wanted); });
+}
+
+}  // namespace grape::net::cluster::host
