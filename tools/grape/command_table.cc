@@ -360,7 +360,8 @@ const Command kRestore = {
              "exists, one collection is copied into it, while programs may use it."},
     .arguments = {kArchiveAddress,
                   {.name = "DATABASE",
-                   .help = "a new directory, or a database",
+                   .help =
+                       "a new directory, a database, or the URL of the server that writes ARCHIVE",
                    .value = Value::directory}},
     .options = {text_option("at", "TIME", "such as 2027-01-31T14:30:00Z, or -10m for the past"),
                 number_option("commit", "the state after this commit"),

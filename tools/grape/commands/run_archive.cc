@@ -1,8 +1,11 @@
 // The commands `grape archive` and `grape restore`.
+#include <algorithm>
+#include <cstring>
 #include <optional>
 
 #include "core/base/system/files.h"
 #include "tools/grape/commands/run.h"
+#include "tools/grape/input/qdrant_server.h"
 #include "tools/grape/requests/session.h"
 #include "tools/grape/support/interrupts.h"
 #include "tools/grape/support/progress.h"
@@ -27,14 +30,20 @@ std::string chosen_moment(const syntax::Arguments& arguments) {
     return address;
 }
 
+base::system::Name name_of(const std::string& path) {
+    return {base::system::kNoHandle, path.c_str()};
+}
+
 bool is_database(const std::string& directory) {
-    const std::string file = directory + "/GRAPE";
-    return base::system::check_right({base::system::kNoHandle, file.c_str()},
-                                     base::system::Right::none) == 0;
+    return base::system::check_right(name_of(directory + "/GRAPE"), base::system::Right::none) == 0;
 }
 
 void refuse_unless(bool holds, const char* message) {
     if (!holds) throw support::Failure(support::Exit::usage, message);
+}
+
+void must_succeed(const Status& status) {
+    if (!status) throw requests::failure_of(status.error());
 }
 
 void copy_to_new(const syntax::Arguments& arguments, const Database& source, bool shows_progress) {
@@ -49,8 +58,7 @@ void copy_to_new(const syntax::Arguments& arguments, const Database& source, boo
             progress->update(done, static_cast<double>(done) / static_cast<double>(total));
         return !support::interrupted();
     };
-    const Status copied = source.backup(arguments.text("DATABASE"), options);
-    if (!copied) throw requests::failure_of(copied.error());
+    must_succeed(source.backup(arguments.text("DATABASE"), options));
 }
 
 // The archive keeps its old moments. It gets the whole new state with the next opening at the
@@ -61,9 +69,8 @@ void take_over(const syntax::Arguments& arguments) {
     options.background = false;
     options.archive = with_parameter(arguments.text("ARCHIVE"), "take_over", "true");
     Database database = requests::must(Database::open(arguments.text("DATABASE"), options));
-    Status sent = database.flush();
-    if (sent) sent = database.close();
-    if (!sent) throw requests::failure_of(sent.error());
+    must_succeed(database.flush());
+    must_succeed(database.close());
 }
 
 void copy_into(const syntax::Arguments& arguments, const std::string& moment) {
@@ -78,10 +85,86 @@ void copy_into(const syntax::Arguments& arguments, const std::string& moment) {
             support::Exit::exists,
             support::cat("collection '", to, "' exists; add --replace, or --as with another name"));
     }
-    const Status restored =
-        session.database().restore_collection(moment, from, to, requests::database_key());
-    if (!restored) throw requests::failure_of(restored.error());
+    if (requests::is_url(arguments.text("DATABASE"))) {
+        const std::string escaped = input::collection_path(from);
+        session.rest("PUT",
+                     support::cat(input::collection_path(to), "/snapshots/recover?from_collection=",
+                                  escaped.substr(escaped.rfind('/') + 1)),
+                     support::cat("{\"location\":", support::quote(moment), "}"));
+    } else {
+        must_succeed(
+            session.database().restore_collection(moment, from, to, requests::database_key()));
+    }
     session.close();
+}
+
+// The directory gets its name when it is complete.
+void merge_to_new(const syntax::Arguments& arguments, const std::string& moment,
+                  const std::vector<std::string>& names) {
+    refuse_unless(!arguments.has("as"), "--as: needs a DATABASE that exists");
+    std::string target = arguments.text("DATABASE");
+    while (target.size() > 1 && target.ends_with('/')) target.pop_back();
+    const std::string unfinished = target + ".unfinished";
+    for (const std::string& each : {target, unfinished}) {
+        if (base::system::check_right(name_of(each), base::system::Right::none) == 0)
+            throw support::Failure(support::Exit::exists, support::cat(each, ": exists already"));
+    }
+    OpenOptions options;
+    options.key = requests::database_key();
+    try {
+        Database database = requests::must(Database::open(unfinished, options));
+        for (const std::string& name : names)
+            must_succeed(database.restore_collection(moment, name, name, options.key));
+        must_succeed(database.close());
+    } catch (...) {
+        base::system::remove_tree(name_of(unfinished));
+        throw;
+    }
+    if (const int error = base::system::rename(name_of(unfinished), name_of(target)))
+        throw support::Failure(support::Exit::io, support::cat(target, ": ", std::strerror(error)));
+}
+
+support::Exit restore_cluster(const syntax::Arguments& arguments, const support::Json& report,
+                              bool exists, support::Output& out) {
+    refuse_unless(!arguments.has("take-over"), "--take-over: a new cluster needs a new archive");
+    // A time like -10m must be the same for all collections.
+    const std::string& address = arguments.text("ARCHIVE");
+    const std::string moment =
+        arguments.has("at") ? with_parameter(address, "at", report["at"].text()) : address;
+    refuse_unless(report.find("collections").has_value(),
+                  "the archive is encrypted; set GRAPE_KEY");
+    std::vector<std::string> names;
+    std::string warnings;
+    bool is_complete = true;
+    for (const support::Json& each : report["collections"].elements()) {
+        const std::string name = each["name"].text();
+        if (arguments.has("collection") && arguments.text("collection") != name) continue;
+        for (const support::Json& warning : each["warnings"].elements()) {
+            out.hint("warning: " + warning.text());
+            warnings += support::cat(warnings.empty() ? "" : ",", warning.raw());
+        }
+        if (each["complete"].boolean()) names.push_back(name);
+        is_complete = is_complete && each["complete"].boolean();
+    }
+    if (arguments.has("collection")) names = {arguments.text("collection")};
+    exists ? copy_into(arguments, moment) : merge_to_new(arguments, moment, names);
+    const std::string count = std::to_string(names.size());
+    out.line(
+        out.json()
+            ? support::cat("{\"collections\":", count, ",\"warnings\":[", warnings, "]}")
+            : support::cat("restored ", count, names.size() == 1 ? " collection" : " collections"));
+    return is_complete ? support::Exit::ok : support::Exit::damaged;
+}
+
+// Shards that the newest list lacks have only their number.
+std::string shard_name(const support::Json& report, uint64_t shard) {
+    if (shard == 0) return "list of collections";
+    for (const support::Json& collection : report["collections"].elements()) {
+        const std::vector<support::Json> shards = collection["shards"].elements();
+        if (std::ranges::count(shards, shard, &support::Json::number) != 0)
+            return support::cat(std::to_string(shard), " of ", collection["name"].text());
+    }
+    return std::to_string(shard);
 }
 
 }  // namespace
@@ -103,10 +186,13 @@ support::Exit run_archive(const syntax::Arguments& arguments, support::Output& o
     } else {
         std::vector<std::vector<std::string>> rows = {
             {"from", "to", "first commit", "last commit"}};
+        if (report["cluster"].boolean()) rows[0].emplace_back("shard");
         for (const support::Json& span : report["spans"].elements()) {
             rows.push_back({span["first"]["time"].text(), span["last"]["time"].text(),
                             std::to_string(span["first"]["commit"].number()),
                             std::to_string(span["last"]["commit"].number())});
+            if (span.find("shard"))
+                rows.back().push_back(shard_name(report, span["shard"].number()));
         }
         out.table(rows);
     }
@@ -115,8 +201,12 @@ support::Exit run_archive(const syntax::Arguments& arguments, support::Output& o
 
 support::Exit run_restore(const syntax::Arguments& arguments, support::Output& out) {
     // Fails unless the address is that of an archive, which opening would not.
-    requests::must(Database::describe_archive(arguments.text("ARCHIVE"), false, {}));
-    const std::string directory = requests::database_directory(arguments);
+    const Buffer bytes = requests::must(
+        Database::describe_archive(chosen_moment(arguments), false, requests::database_key()));
+    const std::string& target = arguments.text("DATABASE");
+    const bool exists = requests::is_url(target) || is_database(target);
+    if (const auto report = support::Json::of(bytes.view()); report["cluster"].boolean())
+        return restore_cluster(arguments, report, exists, out);
     refuse_unless(!arguments.has("take-over") || !arguments.has("collection"),
                   "--take-over: needs the whole database, and not --collection");
     OpenOptions options;
@@ -125,7 +215,7 @@ support::Exit run_restore(const syntax::Arguments& arguments, support::Output& o
     Database source = requests::must(Database::open(chosen_moment(arguments), options));
     const Health health = requests::must(source.health());
     const uint64_t commit = support::Json::of(health.report.view())["archive"]["commit"].number();
-    if (is_database(directory)) {
+    if (exists) {
         // The newest moment, or one like -10m, may be another one by now.
         std::string moment = chosen_moment(arguments);
         if (moment.find("commit=") == std::string::npos)

@@ -20,12 +20,6 @@ Durability durability_of(const std::string& name) {
     return name == "group" ? Durability::group : Durability::full;
 }
 
-bool is_url(std::string text) {
-    for (char& each : text)
-        each = static_cast<char>(std::tolower(static_cast<unsigned char>(each)));
-    return text.starts_with("http://") || text.starts_with("https://");
-}
-
 // A server has its own setting.
 std::string archive_for(const syntax::Arguments& arguments, Access access) {
     const bool writes = access != Access::read && !arguments.has("read-only");
@@ -99,6 +93,12 @@ std::string database_name(const syntax::Arguments& arguments) {
     return is_url(text) ? text.substr(0, text.find('?')) : text;
 }
 
+bool is_url(std::string text) {
+    for (char& each : text)
+        each = static_cast<char>(std::tolower(static_cast<unsigned char>(each)));
+    return text.starts_with("http://") || text.starts_with("https://");
+}
+
 std::string database_directory(const syntax::Arguments& arguments) {
     if (!is_url(arguments.text("DATABASE"))) return arguments.text("DATABASE");
     throw support::Failure(support::Exit::usage,
@@ -161,8 +161,10 @@ std::optional<std::string> Session::refusal_of(const char* method, const std::st
     int32_t http_status = 0;
     Buffer reply;
     grape_error error = GRAPE_ERROR_INIT;
+    const size_t mark = std::min(path.find('?'), path.size());
     const grape_status status =
-        grape_rest(database_.handle(), method, path.c_str(), "", body.data(), body.size(),
+        grape_rest(database_.handle(), method, path.substr(0, mark).c_str(),
+                   path.c_str() + std::min(mark + 1, path.size()), body.data(), body.size(),
                    &http_status, reply.out(), &error);
     if (status != GRAPE_OK) throw support::Failure(support::exit_of(status), error.message, status);
     reply_ = std::move(reply);

@@ -25,6 +25,7 @@ T must(Result<T> result) {
 std::optional<std::string> database_key();  // GRAPE_KEY, if it is set
 std::string new_key();                      // GRAPE_NEW_KEY; throws a Failure if it is not set
 
+bool is_url(std::string text);
 // Returns the argument DATABASE for messages: a URL loses its parameters, which can contain a key.
 std::string database_name(const syntax::Arguments& arguments);
 // Returns it as it is. Throws a Failure if it is a URL.
