@@ -24,6 +24,11 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations: {summary: "No server has made a snapshot in the last 26 hours."}
+      - alert: GrapeArchiveLags
+        expr: grape_archive_failing == 1 or grape_archive_lag_seconds > 600
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "The archive lacks changes of {{ $labels.instance }}."}
       - alert: GrapeNotWritable
         expr: grape_writable == 0
         for: 1m

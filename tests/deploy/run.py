@@ -216,3 +216,11 @@ def test_a_server_that_cannot_write_has_its_alert(folder, prometheus):
         prometheus.wait_for("NotWritable")
         server.process.kill()
         server.process.wait()
+
+
+def test_an_archive_that_fails_has_its_alert(folder, prometheus):
+    with Server(folder, "--archive", f"{folder}/archive", **KEYS) as server:
+        prometheus.watch(server)
+        shutil.move(f"{folder}/archive", f"{folder}/elsewhere")
+        server.fill()
+        prometheus.wait_for("ArchiveLags")

@@ -1,0 +1,259 @@
+"""Tests the archive of a cluster of real processes."""
+
+import datetime
+import json
+import os
+import random
+import re
+import shutil
+import subprocess
+import tempfile
+import threading
+import time
+from pathlib import Path
+
+import grapedb
+import pytest
+from archive_support import grape, refusal, spans
+from cluster_support import Cluster, Load
+from programs import built
+from server_support import Server, wait_until
+
+
+def now():
+    time.sleep(0.003)
+    moment = datetime.datetime.now(datetime.UTC).isoformat(timespec="milliseconds")
+    time.sleep(0.003)
+    return moment.replace("+00:00", "Z")
+
+
+def live(node):
+    """Returns the points, the indexed fields and the aliases."""
+    def ask(method, path, body=None):
+        return node.send(method, path, body).result
+
+    out = {"aliases": sorted(sorted(each.items()) for each in ask("GET", "/aliases")["aliases"])}
+    for name in (each["name"] for each in ask("GET", "/collections")["collections"]):
+        page = ask("POST", f"/collections/{name}/points/scroll", {"limit": 100000, "with_vector": True})
+        out[name] = page["points"], sorted(ask("GET", f"/collections/{name}")["payload_schema"])
+    return out
+
+
+def url_of(node):
+    return f"http://{node.host}:{node.port}"
+
+
+def restored(address, *options):
+    """Returns None if the archive is not complete."""
+    with tempfile.TemporaryDirectory(dir=os.getcwd()) as parent:
+        done = subprocess.run([built("GRAPE_PROGRAM"), "restore", address, parent + "/db", *options],
+                              capture_output=True, text=True, check=False)
+        assert done.returncode == 0 or re.search("no moment|no archive|not complete", done.stderr), done
+        if done.returncode != 0:
+            return None
+        with Server(parent) as server:
+            return live(server)
+
+
+def wait_for_archive(node, address):
+    wanted = live(node)
+    wait_until(lambda: restored(address) == wanted, 60)
+    return wanted
+
+
+def metric(node, name):
+    return int(re.search(rf"^grape_archive_{name} (\d+)", node.send("GET", "/metrics").body.decode(), re.M)[1])
+
+
+def upsert(node, name, ids, **more):
+    points = [{"id": each, "vector": [each, random.randrange(9)], "payload": {"year": each % 40}} for each in ids]
+    assert node.send("PUT", f"/collections/{name}/points", {"points": points, **more}).result
+
+
+def split(node, name="c"):
+    def count():
+        return node.send("GET", f"/collections/{name}/cluster").result["shard_count"]
+
+    before = count()
+    assert node.send("POST", f"/collections/{name}/cluster", {"start_resharding": {"direction": "up"}}).result
+    wait_until(lambda: count() > before)
+
+
+@pytest.mark.parametrize("is_encrypted", [False, True], ids=["plain", "encrypted"])
+def test_each_moment_restores_what_the_cluster_had(folder, is_encrypted):
+    def alias(node):
+        change = {"create_alias": {"collection_name": "c", "alias_name": f"alias{pick.randrange(99)}"}}
+        assert node.send("POST", "/collections/aliases", {"actions": [change]}).result
+
+    def with_keys(node):
+        cluster.create("keys", sharding_method="custom")
+        for each in "ab":
+            assert node.send("PUT", "/collections/keys/shards", {"shard_key": each}).result
+            upsert(node, "keys", pick.sample(range(20), 10), shard_key=each)
+
+    def with_regions(node):
+        cluster.create("regions", placement={"by": "range", "key": "year", "bounds": [10, 20]})
+        upsert(node, "regions", range(40))
+
+    def make_again(node):
+        assert node.send("DELETE", "/collections/c").result
+        cluster.create(replication_factor=1)
+
+    def restart(_):
+        number = pick.choice([1, 2, 3])
+        cluster.kill(number)
+        cluster.start(number)
+
+    def index(node):
+        assert node.send("PUT", "/collections/c/index", {"field_name": "year", "field_schema": "integer"}).result
+
+    if is_encrypted:
+        Path("key").write_bytes(os.urandom(32))
+        os.environ["GRAPE_KEY"] = f"file:{folder}/key"
+    pick, archive, moments = random.Random(os.environ["GRAPE_SEED"]), folder + "/archive", {}
+    with Cluster(folder, storage__archive=archive + "?interval=50ms") as cluster:
+        cluster.create(shard_number=2)
+        steps = [alias, with_keys, with_regions, make_again, restart, index, split]
+        for step in pick.sample(steps, len(steps)):
+            step(cluster.any())
+            upsert(cluster.any(), "c", pick.sample(range(300), 100))
+            assert cluster.any().send("POST", "/collections/c/points/delete", {"points": [*range(0, 300, 7)]}).result
+            state = wait_for_archive(cluster.any(), archive)
+            moments[now()] = state
+        assert all(metric(each, "failing") == 0 for each in cluster.nodes.values())
+    for moment, state in moments.items():
+        assert restored(archive, "--at", moment) == state
+    assert "no problems" in grape("archive", "verify", archive)
+    assert re.search(r"\d+ of regions", grape("archive", "list", archive))
+    assert (b"regions" in b"".join(each.read_bytes() for each in Path(archive).rglob("*.*"))) != is_encrypted
+
+    # A lost cluster comes back with its layout.
+    os.makedirs("new/node1")
+    grape("restore", archive, "new/node1/db")
+    with Cluster(folder + "/new", size=1) as cluster:
+        assert live(cluster[1]) == state
+        assert cluster[1].send("GET", "/collections/regions/cluster").result["placement"]["bounds"] == [10, 20]
+        assert cluster[1].send("POST", "/collections/keys/points/count", {"shard_key": "b"}).result["count"] == 10
+
+
+@pytest.mark.parametrize("is_cluster", [True, False], ids=["cluster", "server"])
+def test_a_wrong_deletion_is_undone_while_it_runs(folder, store, is_cluster):
+    settings = {"storage__archive": store.address + "?interval=50ms"}
+    with Cluster(folder, **settings) if is_cluster else Server(folder, **settings) as running:
+        node = running[2] if is_cluster else running
+        node.fill(count=50)
+        wanted = wait_for_archive(node, store.address)
+        moment = now()
+        assert node.send("POST", "/collections/c/points/delete", {"filter": {}}).result
+        words = "restore", store.address, url_of(node), "--at", moment, "--collection", "c"
+        assert "exists; add --replace" in grape(*words, code=5)
+        grape(*words, "--replace")
+        assert wait_for_archive(node, store.address) == wanted
+        grape(*words, "--as", "old c")
+        assert node.count("old%20c") == 50
+        for location in (store.address + "2", folder, "s3://"):
+            reply = node.send("PUT", "/collections/c/snapshots/recover", {"location": location})
+            assert reply.status == 400, reply
+        # The client cannot choose the store.
+        other = {"location": f"{store.address}?endpoint=http://127.0.0.1:1&cache={folder}/cache"}
+        assert node.send("PUT", "/collections/c/snapshots/recover", other).status in (200, 400)
+        assert node.count() == 50 and not os.path.exists("cache")
+
+
+@pytest.mark.parametrize("hangs", [False, True], ids=["refusing", "hanging"])
+def test_an_outage_blocks_nothing_and_is_seen(folder, store, hangs):
+    is_over = threading.Event()
+    with Cluster(folder, storage__archive=store.address + "?interval=50ms") as cluster:
+        cluster.create(shard_number=3)
+        wait_for_archive(cluster[1], store.address)
+        store.answer = lambda _: (hangs and is_over.wait(120) and None) or refusal(503, "SlowDown")
+        with Load(cluster, [1, 2]) as load:
+            cluster.create("new")
+            upsert(cluster[1], "new", range(9))
+            cluster.kill(3)
+            cluster.start(3)
+            load.wait_for_progress()
+            wait_until(lambda: all(metric(each, "lag_seconds") >= 2 for each in cluster.nodes.values()))
+            wait_until(lambda: cluster[3].send("GET", "/health").result["checks"]["archive"]["level"] == "warning")
+            load.wait_for_progress()
+        store.answer = store.forward
+        is_over.set()
+        assert "new" in wait_for_archive(cluster[1], store.address)
+        wait_until(lambda: all(metric(each, "failing") == 0 for each in cluster.nodes.values()))
+
+
+def test_another_replica_continues_after_a_loss(folder):
+    archive = folder + "/archive"
+    with Cluster(folder, storage__archive=archive + "?interval=50ms") as cluster:
+        cluster.create(shard_number=3)
+        upsert(cluster[1], "c", range(50))
+        before = wait_for_archive(cluster[1], archive)
+        assert len(os.listdir(archive + "/shards")) == 4
+        cluster.kill(1)
+        upsert(cluster[2], "c", range(50, 99))
+        in_gap = now()
+        cluster.create("later", replication_factor=2)
+        wait_for_archive(cluster[2], archive)
+        report = json.loads(grape("restore", archive, "gap", "--at", in_gap, "--json"))
+        assert report["warnings"] and all("has no moment between" in each for each in report["warnings"])
+        assert all(each in restored(archive, "--at", in_gap)["c"][0] for each in before["c"][0])
+        cluster.start(1)
+        upsert(cluster[1], "c", range(99, 150))
+        wait_for_archive(cluster[1], archive)
+
+
+def test_parts_expire_only_when_no_moment_needs_them(folder):
+    archive = folder + "/archive"
+    with Cluster(folder, size=1, storage__archive=archive + "?interval=50ms&keep=2s") as cluster:
+        for name in ("idle", "c", "gone"):
+            cluster[1].fill(name)
+        wait_for_archive(cluster[1], archive)
+        cluster[1].stop()
+        cluster.start(1)
+        deleted = time.monotonic()
+        assert cluster[1].send("DELETE", "/collections/gone").result
+        upsert(cluster[1], "c", range(9))
+        wanted = wait_for_archive(cluster[1], archive)
+        wait_until(lambda: len(os.listdir(archive + "/shards")) == 3, 60)
+        assert time.monotonic() > deleted + 2 and restored(archive) == wanted
+
+
+def test_new_shards_that_have_not_arrived_are_named(folder):
+    archive = folder + "/archive"
+    with Cluster(folder, size=1, storage__archive=archive + "?interval=50ms") as cluster:
+        cluster[1].fill(count=50)
+        before = wait_for_archive(cluster[1], archive)
+        old = set(os.listdir(archive + "/shards"))
+        split(cluster[1])
+        cluster[1].fill("new")
+        upsert(cluster[1], "c", range(60, 70))
+        wait_for_archive(cluster[1], archive)
+    for name in set(os.listdir(archive + "/shards")) - old:
+        shutil.rmtree(f"{archive}/shards/{name}")
+    os.mkdir("part")
+    output = grape("restore", archive, "part/db", code=7)
+    assert "'c' lacks its writes since" in output and "'new' cannot be restored" in output
+    with Server(folder + "/part") as server:
+        assert live(server) == before
+    assert "'new' cannot be restored" in grape("archive", "verify", archive, code=7)
+    assert "each shard of a cluster has its own" in grape("restore", archive, "other", "--commit", 3, code=4)
+    assert "has no moment up to" in grape("restore", archive, "other", "--at=-1d", code=3)
+    assert "no collection 'x'" in grape("restore", archive, "other", "--collection", "x", code=3)
+    assert not [each for each in os.listdir() if each.startswith("other")]
+
+
+def test_a_second_writer_is_refused(folder):
+    grapedb.open("single.grape", archive="single").close()
+    with Cluster(folder, size=1, storage__archive=folder + "/archive") as cluster:
+        cluster[1].fill()
+        wait_for_archive(cluster[1], "archive")
+    for opening in ({"path": "db", "archive": "archive"}, {"path": "archive"}):
+        with pytest.raises(grapedb.Error, match="archive of a cluster"):
+            grapedb.open(opening.pop("path"), **opening)
+    for name in ("archive", "single"):
+        before = spans(name)
+        with Cluster(f"{folder}/for-{name}", size=1, storage__archive=f"{folder}/{name}") as cluster:
+            cluster[1].fill()
+            wait_until(lambda: metric(cluster[1], "failing") == 1)
+            assert "another cluster or database writes" in cluster[1].log()
+        assert spans(name) == before
