@@ -109,6 +109,8 @@ int Transfer::set_options() {
     if (method == "POST" || method == "PUT") {
         set(Option::POSTFIELDSIZE_LARGE, static_cast<int64_t>(request.body.size()));
         set(Option::POSTFIELDS, request.body.empty() ? "" : request.body.data());
+        constexpr size_t kLargeBytes = 512u << 10;  // fewer calls of the system
+        if (request.body.size() >= kLargeBytes) set_number(Option::UPLOAD_BUFFERSIZE, kLargeBytes);
     }
     set(Option::HTTPHEADER, headers.data());
     set_number(Option::NOSIGNAL,

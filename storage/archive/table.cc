@@ -1,6 +1,7 @@
 #include "storage/archive/table.h"
 
 #include <algorithm>
+#include <array>
 
 #include "storage/key_format.h"
 
@@ -19,14 +20,41 @@ bool is_in_large_tree(std::string_view key) {
     return !key.empty() && std::ranges::count(kLarge, static_cast<Tree>(key[0])) != 0;
 }
 
+// Keeps the last entry of each key. The keys lie far apart in memory, so most comparisons should
+// need only a copy of their beginning.
+void sort_distinct(std::vector<Entry>& entries) {
+    struct Place {
+        std::array<uint64_t, 3> start = {};
+        size_t number = 0;
+    };
+    std::vector<Place> places(entries.size());
+    for (size_t i = 0; i < entries.size(); ++i) {
+        std::array<char, sizeof(Place::start)> padded = {};
+        entries[i].key.copy(padded.data(), padded.size());
+        for (size_t word = 0; word < places[i].start.size(); ++word)
+            places[i].start[word] = base::load_be<uint64_t>(&padded[8 * word]);
+        places[i].number = i;
+    }
+    std::ranges::stable_sort(places, [&entries](const Place& a, const Place& b) {
+        const auto order = a.start <=> b.start;
+        return order != 0 ? order < 0 : entries[a.number].key < entries[b.number].key;
+    });
+    std::vector<Entry> sorted;
+    sorted.reserve(entries.size());
+    for (size_t i = 0; i < places.size(); ++i) {
+        const Entry& entry = entries[places[i].number];
+        const bool is_replaced = i + 1 < places.size() && places[i + 1].start == places[i].start &&
+                                 entries[places[i + 1].number].key == entry.key;
+        if (!is_replaced) sorted.push_back(entry);
+    }
+    entries = std::move(sorted);
+}
+
 class MemoryRun final : public Run {
   public:
     explicit MemoryRun(Block block) {
         std::vector<Entry>& entries = block.entries;
-        std::reverse(entries.begin(), entries.end());
-        std::ranges::stable_sort(entries, {}, &Entry::key);
-        const auto is_same = [](const Entry& a, const Entry& b) { return a.key == b.key; };
-        entries.erase(std::unique(entries.begin(), entries.end(), is_same), entries.end());
+        sort_distinct(entries);
         if (!entries.empty())
             blocks_.push_back({std::string(entries.front().key), std::string(entries.back().key)});
         block_ = std::make_shared<const Block>(std::move(block));

@@ -146,6 +146,12 @@ class HttpStore final : public ObjectStore {
         }
         return exchanger_.run(all, stop);
     }
+    // Saves the copy that an upload makes.
+    Status put(const std::string& name, std::string_view bytes, const Stop& stop) override {
+        if (bytes.size() > kSmallBytesMax) return ObjectStore::put(name, bytes, stop);
+        GRAPE_ASSIGN(Exchange exchange, put_of(exchanger_, name, bytes));
+        return exchanger_.run({&exchange, 1}, stop);
+    }
     Status list(const std::string& prefix, const std::string& after,
                 const std::function<bool(const Listed&)>& visit, const Stop& stop) override;
 

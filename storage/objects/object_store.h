@@ -78,7 +78,7 @@ class ObjectStore {
     // Missing objects are no error.
     virtual base::Status remove(std::span<const std::string> names, const Stop& stop) = 0;
 
-    base::Status put(const std::string& name, std::string_view bytes, const Stop& stop) {
+    virtual base::Status put(const std::string& name, std::string_view bytes, const Stop& stop) {
         const std::unique_ptr<Upload> out = upload(name, stop);
         GRAPE_TRY(out->append(bytes));
         return out->finish();
