@@ -76,31 +76,33 @@ Status describe_collections(ClusterArchive& archive, const std::string& user_key
         verified->problems.insert(verified->problems.end(), each.warnings.begin(),
                                   each.warnings.end());
     }
-    out.end_array();
+    GRAPE_ASSIGN(const std::optional<std::string> warning, archive.check_list(user_key));
+    write_texts(out.end_array(), "warnings",
+                warning ? std::vector{*warning} : std::vector<std::string>());
     return {};
 }
 
 Status describe_cluster(ClusterArchive& archive, const std::string& user_key, JsonWriter& out,
                         stored::Verified* verified) {
     bool is_encrypted = false;
+    uint64_t newest_ms = 0;
     out.key("cluster").value(true).key("spans").begin_array();
     for (const uint64_t shard : archive.shards()) {
-        const auto parts = archive.parts_of(shard);
-        if (verified != nullptr && parts.status().code() == base::Code::corrupt) {
-            verified->problems.push_back(parts.status().message());
-            continue;
-        }
-        GRAPE_TRY(parts.status());
-        for (const ClusterArchive::Part& part : *parts) {
+        GRAPE_ASSIGN(const auto parts, archive.parts_of(shard));
+        for (const ClusterArchive::Part& part : parts) {
+            if (verified != nullptr && !part.damage.ok())
+                verified->problems.push_back(part.damage.message());
             for (const stored::Span& each : part.spans) write_span(out, each, shard);
+            if (!part.spans.empty())
+                newest_ms = std::max(newest_ms, part.spans.back().last.wall_ms);
             is_encrypted = is_encrypted || part.head.key_check != 0;
             if (verified != nullptr && !part.spans.empty())
                 GRAPE_TRY(add_verified(part.store, part.head, user_key, *verified));
         }
     }
     out.end_array().key("encrypted").value(is_encrypted);
-    if (const std::optional<uint64_t> wall_ms = archive.address().wish.wall_ms)
-        out.key("at").value(std::string_view(base::time_text(*wall_ms)));
+    const uint64_t wall_ms = archive.address().wish.wall_ms.value_or(newest_ms);
+    out.key("at").value(std::string_view(base::time_text(wall_ms)));
     if (is_encrypted && user_key.empty()) return {};
     return describe_collections(archive, user_key, out, verified);
 }

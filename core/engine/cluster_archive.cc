@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <set>
 
 #include "core/base/datetime.h"
 #include "core/base/random.h"
@@ -86,6 +87,18 @@ std::vector<uint64_t> ClusterArchive::shards() const {
     return out;
 }
 
+Status ClusterArchive::read_part(Part& part) const {
+    GRAPE_ASSIGN(part.store, Address::read(part.address, Address::Use::read, 0));
+    Result<stored::StoredHead> newest = stored::read_head(*part.store.store, stop_);
+    if (newest.status().code() == base::Code::not_found) return {};
+    GRAPE_TRY(newest.status());
+    part.head = std::move(newest->head);
+    GRAPE_ASSIGN(const auto periods, stored::list_periods(*part.store.store, part.head, stop_));
+    part.spans = stored::spans_of(periods);
+    if (!periods.empty()) part.begin_ms = periods.front().made_ms;
+    return {};
+}
+
 Result<std::span<const ClusterArchive::Part>> ClusterArchive::parts_of(uint64_t shard) {
     if (const auto known = parts_.find(shard); known != parts_.end())
         return std::span<const Part>(known->second);
@@ -93,19 +106,14 @@ Result<std::span<const ClusterArchive::Part>> ClusterArchive::parts_of(uint64_t 
     for (const std::string& name : names_[shard]) {
         Part& part =
             parts.emplace_back(Part{name, address_of_part(text_, name), shard, {}, {}, {}});
-        GRAPE_ASSIGN(part.store, Address::read(part.address, Address::Use::read, 0));
-        Result<stored::StoredHead> newest = stored::read_head(*part.store.store, stop_);
-        if (newest.status().code() == base::Code::not_found) continue;
-        GRAPE_TRY(newest.status());
-        part.head = std::move(newest->head);
-        GRAPE_ASSIGN(const auto periods, stored::list_periods(*part.store.store, part.head, stop_));
-        part.spans = stored::spans_of(periods);
+        part.damage = read_part(part);
+        if (part.damage.code() != base::Code::corrupt) GRAPE_TRY(part.damage);
     }
     return std::span<const Part>(parts_[shard] = std::move(parts));
 }
 
-// The commits of a shard are the entries of its log, so its parts can be compared by them. A
-// replica that catches up gives late times to old commits. Each part of the list begins anew.
+// The commits of a shard are the entries of its log, so its parts can be compared by them. Each
+// part of the list begins anew.
 Result<std::optional<ClusterArchive::Choice>> ClusterArchive::choose(uint64_t shard,
                                                                      uint64_t wall_ms,
                                                                      const std::string& key) {
@@ -173,6 +181,11 @@ Status ClusterArchive::find_moments(Collection& out, const std::string& key) {
         GRAPE_ASSIGN(const auto chosen, choose(shard.as_unsigned(), wanted_ms(), key));
         if (!chosen) return {};
         moments.push_back(chosen->address);
+        for (const Part& part : parts_.at(shard.as_unsigned())) {
+            if (!part.damage.ok())
+                warnings.push_back(
+                    cat("'", out.name, "' may lack writes: ", part.damage.message()));
+        }
         if (!chosen->gap_until_ms) continue;
         warnings.push_back(cat("a shard of '", out.name, "' has no moment between ",
                                base::time_text(chosen->moment.wall_ms), " and ",
@@ -225,6 +238,29 @@ Result<std::vector<ClusterArchive::Collection>> ClusterArchive::collections(cons
                      find_collection({list->wall_ms, {{name, record}}}, name, key));
     }
     return out;
+}
+
+// Shards are archived only once they belong to a collection.
+Result<std::optional<std::string>> ClusterArchive::check_list(const std::string& key) {
+    GRAPE_ASSIGN(const std::optional<List> list, read_list(wanted_ms(), key));
+    if (!list) return std::optional<std::string>();
+    std::set<uint64_t> listed = {kListShard};
+    for (const auto& [name, record] : list->records) {
+        for (const JsonValue& each : record.find("shards")->items())
+            listed.insert(each.as_unsigned());
+    }
+    const auto is_later = [&](const Part& part) {
+        return part.begin_ms > list->wall_ms && part.begin_ms <= wanted_ms();
+    };
+    for (const uint64_t shard : shards()) {
+        if (listed.contains(shard)) continue;
+        GRAPE_ASSIGN(const std::span<const Part> parts, parts_of(shard));
+        if (std::ranges::none_of(parts, is_later)) continue;
+        return std::optional(
+            cat("the list of collections is that of ", base::time_text(list->wall_ms),
+                "; one that was created, split or restored since is missing or old"));
+    }
+    return std::optional<std::string>();
 }
 
 }  // namespace grape::engine::archive

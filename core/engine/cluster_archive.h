@@ -29,6 +29,8 @@ class ClusterArchive {
         Address store;
         storage::archive::Head head;                // empty if the part has none
         std::vector<storage::archive::Span> spans;  // empty until its first state is complete
+        uint64_t begin_ms = 0;                      // when the oldest period was made
+        base::Status damage = {};                   // unless ok, it has no spans
     };
     struct Collection {
         std::string name;
@@ -42,11 +44,16 @@ class ClusterArchive {
                                                             storage::objects::Stop stop = {});
     const Address& address() const { return given_; }
     std::vector<uint64_t> shards() const;
-    size_t count_parts(uint64_t shard) const { return names_.at(shard).size(); }
+    size_t count_parts(uint64_t shard) const {
+        return names_.contains(shard) ? names_.at(shard).size() : 0;
+    }
     base::Result<std::span<const Part>> parts_of(uint64_t shard);
     // Returns the collections at the time in the address, or just the one with the name `only`.
     base::Result<std::vector<Collection>> collections(const std::string& key,
                                                       std::string_view only = "");
+
+    // Returns a warning if shards were archived at that time, but the list had fallen behind.
+    base::Result<std::optional<std::string>> check_list(const std::string& key);
 
   private:
     struct Choice {
@@ -59,6 +66,7 @@ class ClusterArchive {
         std::map<std::string, base::JsonValue> records;
     };
 
+    base::Status read_part(Part& part) const;
     base::Result<std::optional<Choice>> choose(uint64_t shard, uint64_t wall_ms,
                                                const std::string& key);
     base::Result<std::optional<List>> read_list(uint64_t wall_ms, const std::string& key);

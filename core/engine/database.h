@@ -17,6 +17,7 @@
 #include "core/base/memory_budget.h"
 #include "core/base/path.h"
 #include "core/base/result.h"
+#include "core/engine/archive/steering.h"
 #include "core/engine/backup/backup.h"
 #include "core/engine/health.h"
 #include "core/engine/snapshot/sizes.h"
@@ -63,6 +64,7 @@ struct OpenOptions {
     // also follows from `shared`.
     bool has_remote_callers = false;
     std::string archive = {};  // the address to which all changes are sent; empty: none
+    std::shared_ptr<const archive::Steering> steering = nullptr;  // null except in a cluster
 };
 
 class Database;

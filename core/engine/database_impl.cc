@@ -138,7 +138,7 @@ Status DatabaseImpl::open_files(const storage::stores::StoreOptions& store) {
     } else if (archive::kHasArchives) {
         GRAPE_ASSIGN(archiver_,
                      archive::Archiver::open(services_, options_.archive, store.database_id,
-                                             options_.memory_bytes_max));
+                                             options_.memory_bytes_max, options_.steering));
         blobs.far = archiver_->tier();
         fetcher_ = archiver_->fetcher();
     } else {

@@ -133,8 +133,10 @@ void write_latencies(base::JsonWriter& out, const LatenciesByKind& all) {
 Health::Check Health::check_archive() const {
     constexpr uint64_t kSlackMs = 60'000;
     if (!archive) return {};
-    const std::string state = cat(archive->writes ? "has" : "shows", " commit ", archive->commit,
-                                  ", and lags by ", archive->lag_ms / 1000, " s");
+    std::string state = cat("lags by ", archive->lag_ms / 1000, " s");
+    if (archive->commit != 0)
+        state =
+            cat(archive->writes ? "has" : "shows", " commit ", archive->commit, ", and ", state);
     if (!archive->failure.ok()) {
         return {archive->is_refused ? HealthLevel::critical : HealthLevel::warning,
                 cat(state, ": ", archive->failure.message())};

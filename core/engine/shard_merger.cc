@@ -23,7 +23,14 @@ Result<reply::Reply> run_unlimited(Database& database, request::RequestBody body
     return database.execute({.body = std::move(body), .write = {}, .is_internal = true});
 }
 
-// The first shard gives the settings, apart from the models of texts and the layout.
+void add_missing(auto& vectors, const auto& from) {
+    for (const auto& each : from) {
+        const auto is_same = [&each](const auto& known) { return known.name == each.name; };
+        if (std::ranges::none_of(vectors, is_same)) vectors.push_back(each);
+    }
+}
+
+// The first shard gives the settings, apart from the layout, and what only others know of vectors.
 Result<reply::CollectionInfo> read_settings(const ClusterArchive::Collection& collection,
                                             const OpenOptions& source,
                                             const RestoreOptions& options) {
@@ -35,6 +42,8 @@ Result<reply::CollectionInfo> read_settings(const ClusterArchive::Collection& co
                      run_unlimited(*shard, request::GetCollection{collection.name}));
         const auto& info = std::get<reply::CollectionInfo>(reply.body);
         if (!out) out = info;
+        add_missing(out->config.vectors, info.config.vectors);
+        add_missing(out->config.sparse_vectors, info.config.sparse_vectors);
         snapshot::add_models(out->config, info.config);
     }
     std::optional<JsonValue>& settings = out->config.qdrant_settings;

@@ -131,7 +131,7 @@ Status Journal::write(const WriteBatch& batch, Sync sync) {
         put_number(numbered, options_.session, last_number_ + 1);
         if (item == nullptr) return {};
         item->number = last_number_ + 1;
-        item->moment.wall_ms = options_.clock->wall_ms();
+        item->moment.wall_ms = options_.wall_ms();
         item->is_synced = sync == Sync::yes;
         added.emplace_back(item, base::Clock::system().monotonic_us());
         for (const FileUse& use : item->files) {

@@ -28,7 +28,8 @@ struct JournalOptions {
     uint64_t session = 0;  // 0: there is no archive, so batches are only numbered
     uint64_t bytes_max = 128u << 20;
     uint64_t kept_file_bytes_max = 1u << 30;  // of pinned files that the database no longer needs
-    const base::Clock* clock = &base::Clock::system();  // for the times of moments
+    // Returns the time of the moment that a write ends.
+    std::function<uint64_t()> wall_ms = [] { return base::Clock::system().wall_ms(); };
     // Is called after a write that is the first to wait, names a file, or is large.
     std::function<void()> on_write = nullptr;
     std::shared_ptr<const crypto::Keyring> keys = nullptr;

@@ -145,7 +145,10 @@ Status Shipper::claim() {
     GRAPE_ASSIGN(const uint64_t key_check, key_check_of(options_.keys.get()));
     Result<StoredHead> found = read_head(*store_, stop_);
     const bool is_new = found.status().code() == base::Code::not_found;
-    if (is_new && has_claimed_) return Status::make_io(found.status().message(), " any more");
+    if (is_new && has_claimed_) {
+        return Status::make_io(found.status().message(), " any more")
+            .with_detail(base::Detail::database);
+    }
     if (is_new) {
         GRAPE_TRY(check_is_empty());
         found = StoredHead();

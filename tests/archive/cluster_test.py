@@ -48,7 +48,7 @@ def restored(address, *options):
     with tempfile.TemporaryDirectory(dir=os.getcwd()) as parent:
         done = subprocess.run([built("GRAPE_PROGRAM"), "restore", address, parent + "/db", *options],
                               capture_output=True, text=True, check=False)
-        assert done.returncode == 0 or re.search("no moment|no archive|not complete", done.stderr), done
+        assert done.returncode == 0 or re.search("no moment|no archive|no collection|not complete", done.stderr), done
         if done.returncode != 0:
             return None
         with Server(parent) as server:
@@ -165,9 +165,12 @@ def test_an_outage_blocks_nothing_and_is_seen(folder, store, hangs):
     is_over = threading.Event()
     with Cluster(folder, storage__archive=store.address + "?interval=50ms") as cluster:
         cluster.create(shard_number=3)
+        cluster.create("doomed", shard_number=27)
         wait_for_archive(cluster[1], store.address)
         store.answer = lambda _: (hangs and is_over.wait(120) and None) or refusal(503, "SlowDown")
         with Load(cluster, [1, 2]) as load:
+            upsert(cluster[1], "doomed", range(300))
+            assert cluster[1].send("DELETE", "/collections/doomed").result
             cluster.create("new")
             upsert(cluster[1], "new", range(9))
             cluster.kill(3)
@@ -191,14 +194,74 @@ def test_another_replica_continues_after_a_loss(folder):
         assert len(os.listdir(archive + "/shards")) == 4
         cluster.kill(1)
         upsert(cluster[2], "c", range(50, 99))
-        in_gap = now()
+        in_gap, lost = now(), live(cluster[2])
+        assert cluster[2].send("PUT", "/collections/c/vectors/words", {"sparse": {}}).result
+        points = [{"id": each, "vector": {"words": {"indices": [1], "values": [1]}}} for each in range(50, 99)]
+        assert cluster[2].send("PUT", "/collections/c/points", {"points": points}).result
         cluster.create("later", replication_factor=2)
+        late_in_gap = now()
         wait_for_archive(cluster[2], archive)
+        assert len(restored(archive, "--at", late_in_gap)["c"][0]) > 50
         report = json.loads(grape("restore", archive, "gap", "--at", in_gap, "--json"))
         assert report["warnings"] and all("has no moment between" in each for each in report["warnings"])
         assert all(each in restored(archive, "--at", in_gap)["c"][0] for each in before["c"][0])
         cluster.start(1)
         upsert(cluster[1], "c", range(99, 150))
+        wait_for_archive(cluster[1], archive)
+    # The old sender has caught up. Its archive has a gap, or the true times of what it has missed.
+    report = json.loads(grape("restore", archive, "after", "--at", in_gap, "--json"))
+    assert report["warnings"] or restored(archive, "--at", in_gap) == lost
+
+
+def test_writes_during_a_restart_keep_their_times(folder):
+    archive, moments = folder + "/archive", {}
+    with Cluster(folder, storage__archive=archive + "?interval=50ms") as cluster:
+        cluster.create(shard_number=3)
+        wait_for_archive(cluster[1], archive)
+        cluster.nodes.pop(1).stop()
+        for first in (0, 50):
+            upsert(cluster[2], "c", range(first, first + 50))
+            moments[now()] = live(cluster[2])
+        assert cluster[2].send("POST", "/collections/c/points/delete", {"filter": {}}).result
+        cluster.start(1)
+        wait_for_archive(cluster[1], archive)
+    for moment, state in moments.items():
+        assert restored(archive, "--at", moment) == state
+
+
+def test_a_faulty_replica_sends_nothing(folder):
+    archive = folder + "/archive"
+    with Cluster(folder, storage__archive=archive + "?interval=50ms") as cluster:
+        cluster.create()
+        upsert(cluster[1], "c", range(30))
+        wait_for_archive(cluster[1], archive)
+        (note,) = Path(folder).glob("node*/db/shards/*/.archive")
+        number = int(note.relative_to(folder).parts[0].removeprefix("node"))
+        cluster.nodes.pop(number).stop()
+        with grapedb.open(note.parent) as db:
+            for each in range(20):
+                db.collection("c").delete([each])
+        cluster.start(number)
+        wait_until(lambda: "fetched the data" in cluster[number].log())
+        upsert(cluster[1], "c", range(30, 35))
+        assert len(wait_for_archive(cluster[1], archive)["c"][0]) == 35
+
+
+def test_a_node_without_the_address_is_noticed(folder):
+    with Cluster(folder, storage__archive="own-archive") as cluster:
+        cluster.create(shard_number=3)
+        wait_until(lambda: metric(cluster[1], "failing") == 1, 60)
+        assert "all nodes need this address" in cluster[1].log()
+
+
+def test_a_lost_part_is_written_again(folder):
+    archive = folder + "/archive"
+    with Cluster(folder, size=1, storage__archive=archive + "?interval=50ms") as cluster:
+        cluster[1].fill()
+        wait_for_archive(cluster[1], archive)
+        shutil.move(archive + "/shards", "lost")
+        upsert(cluster[1], "c", range(9))
+        cluster[1].fill("new")
         wait_for_archive(cluster[1], archive)
 
 
@@ -216,6 +279,21 @@ def test_parts_expire_only_when_no_moment_needs_them(folder):
         wanted = wait_for_archive(cluster[1], archive)
         wait_until(lambda: len(os.listdir(archive + "/shards")) == 3, 60)
         assert time.monotonic() > deleted + 2 and restored(archive) == wanted
+
+
+def test_a_longer_keep_also_applies_to_deleted_shards(folder):
+    archive = folder + "/archive"
+    with Cluster(folder, size=1, storage__archive=archive + "?interval=50ms&keep=6s") as cluster:
+        cluster[1].fill()
+        wait_for_archive(cluster[1], archive)
+        assert cluster[1].send("DELETE", "/collections/c").result
+        (note,) = wait_until(lambda: list(Path(archive).glob("shards/*/GRAPE.ended")))
+        cluster.kill(1)
+    time.sleep(6)
+    with Cluster(folder, size=1, storage__archive=archive + "?keep=30d") as cluster:
+        cluster[1].fill()
+        wait_for_archive(cluster[1], archive)
+    assert note.with_name("GRAPE.head").exists()
 
 
 def test_new_shards_that_have_not_arrived_are_named(folder):
@@ -236,6 +314,10 @@ def test_new_shards_that_have_not_arrived_are_named(folder):
     with Server(folder + "/part") as server:
         assert live(server) == before
     assert "'new' cannot be restored" in grape("archive", "verify", archive, code=7)
+    for name in set(os.listdir(archive + "/shards")) - {each for each in old if each.startswith("0-")}:
+        Path(archive, "shards", name, "GRAPE.head").write_bytes(b"damaged")
+    assert "the object is damaged" in grape("archive", "verify", archive, code=7)
+    assert "restored 0 collections" in grape("restore", archive, "nothing", code=7)
     assert "each shard of a cluster has its own" in grape("restore", archive, "other", "--commit", 3, code=4)
     assert "has no moment up to" in grape("restore", archive, "other", "--at=-1d", code=3)
     assert "no collection 'x'" in grape("restore", archive, "other", "--collection", "x", code=3)

@@ -94,7 +94,8 @@ Result<std::shared_ptr<Tier>> Archiver::only_read(const snapshot::Services& serv
 
 Result<std::unique_ptr<Archiver>> Archiver::open(snapshot::Services& services,
                                                  const std::string& address, uint64_t database_id,
-                                                 uint64_t memory_bytes_max) {
+                                                 uint64_t memory_bytes_max,
+                                                 std::shared_ptr<const Steering> steering) {
     GRAPE_ASSIGN(Address given,
                  Address::read(address, Address::Use::write, services.clock->wall_ms()));
     if (!given.folder.empty() && (storage::directory::is_inside(given.folder, services.directory) ||
@@ -108,9 +109,10 @@ Result<std::unique_ptr<Archiver>> Archiver::open(snapshot::Services& services,
         std::string& option = archiver->progress_.option = address;
         option.erase(std::min(option.rfind(kOnce), option.size()), kOnce.size());
     }
+    archiver->steering_ = std::move(steering);
     GRAPE_TRY(archiver->open_tier());
     GRAPE_TRY(archiver->attach(database_id, memory_bytes_max));
-    GRAPE_TRY(archiver->claim_at_start());
+    if (archiver->steering_ == nullptr) GRAPE_TRY(archiver->claim_at_start());
     return archiver;
 }
 
@@ -147,7 +149,9 @@ Status Archiver::attach(uint64_t database_id, uint64_t memory_bytes_max) {
     if (memory_bytes_max != 0)
         journal.bytes_max = std::min(journal.bytes_max, memory_bytes_max / 8);
     journal.bytes_max = std::min(journal.bytes_max, services_.sizes.journal_bytes_max);
-    journal.clock = services_.clock;
+    journal.wall_ms = [clock = services_.clock, steering = steering_] {
+        return std::min(clock->wall_ms(), steering ? steering->commit_ms.load() : UINT64_MAX);
+    };
     journal.keys = services_.keys;
     urgent_bytes_ = journal.bytes_max / 16;
     journal.on_write = [this] { wake(); };
@@ -198,6 +202,7 @@ void Archiver::wake() {
 uint64_t Archiver::due_us() const {
     if (is_ending_ || asked_ != served_) return 0;
     if (progress_.is_refused) return kNeverUs;
+    if (!may_send()) return real_us() + kSecondUs / 4;
     const Journal::Backlog backlog = journal_->backlog();
     uint64_t due_us = expiry_->has_work() ? 0 : std::min(tidy_us_, expiry_us_);
     if (backlog.since_us)
@@ -209,6 +214,8 @@ uint64_t Archiver::due_us() const {
 }
 
 void Archiver::run() {
+    if (steering_ != nullptr && !address_.folder.empty())
+        storage::objects::remove_unfinished_uploads(address_.folder);
     for (bool is_last = false; !is_last;) {
         uint64_t ticket = 0;
         bool erases = false, tidies = false;
@@ -249,6 +256,7 @@ void Archiver::run() {
 
 Status Archiver::send(bool erases, bool tidies) {
     constexpr uint64_t kTidyChangesMin = 8, kTidyBytesMin = 256u << 10;
+    if (!may_send()) return Status::make_busy("this replica must not be archived yet");
     const bool has_news = journal_->backlog().since_us.has_value();
     Status shipped = shipper_->ship();
     if (shipped.code() == Code::conflict) shipped = shipper_->ship();  // its reply may be lost
@@ -352,8 +360,9 @@ Progress Archiver::progress() const {
 
 void Archiver::begin_closing() {
     const MutexLock lock(mutex_);
-    const uint64_t end_us = real_us() + (progress_.failure.ok() ? kClosingUs : kOpeningUs);
-    *deadline_us_ = std::min(deadline_us_->load(), end_us);
+    uint64_t wait_us = progress_.failure.ok() ? kClosingUs : kOpeningUs;
+    if (steering_ != nullptr) wait_us = steering_->closing_ms * 1000;
+    *deadline_us_ = std::min(deadline_us_->load(), real_us() + wait_us);
 }
 
 void Archiver::close() {

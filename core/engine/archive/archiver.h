@@ -10,6 +10,7 @@
 #include "core/base/thread.h"
 #include "core/engine/archive/address.h"
 #include "core/engine/archive/progress.h"
+#include "core/engine/archive/steering.h"
 #include "core/engine/snapshot/services.h"
 #include "core/index/stop_token.h"
 #include "storage/archive/expiry.h"
@@ -23,7 +24,8 @@ class Archiver {
     static base::Result<std::unique_ptr<Archiver>> open(snapshot::Services& services,
                                                         const std::string& address,
                                                         uint64_t database_id,
-                                                        uint64_t memory_bytes_max);
+                                                        uint64_t memory_bytes_max,
+                                                        std::shared_ptr<const Steering> steering);
     // A later archiver must notice what is written now.
     static base::Status go_without(snapshot::Services& services);
     // For a read-only database. Returns null if no file has left the disk.
@@ -53,6 +55,7 @@ class Archiver {
     base::Status open_tier();
     base::Status claim_at_start();
     base::Status check_deadline() const;
+    bool may_send() const { return steering_ == nullptr || steering_->may_send; }
     void wake() GRAPE_EXCLUDES(mutex_);
     void run() GRAPE_EXCLUDES(mutex_);
     uint64_t due_us() const GRAPE_REQUIRES(mutex_);
@@ -63,6 +66,7 @@ class Archiver {
 
     snapshot::Services& services_;
     const Address address_;
+    std::shared_ptr<const Steering> steering_;  // may be null
     const storage::objects::Stop stop_;
     std::shared_ptr<storage::archive::Journal> journal_;
     std::shared_ptr<storage::archive::Fetcher> fetcher_;

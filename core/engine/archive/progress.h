@@ -19,6 +19,9 @@ struct Progress {
     uint64_t far_bytes = 0;  // of the files that have left the disk
     base::Status failure;    // of the last attempt
     bool is_refused = false;
+
+    // Whether the writer cannot continue this archive, even if the store works.
+    bool is_over() const { return is_refused || failure.detail() == base::Detail::database; }
 };
 
 }  // namespace grape::engine::archive

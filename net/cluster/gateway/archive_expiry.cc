@@ -61,27 +61,28 @@ Status expire_part(const ClusterArchive::Part& part, bool has_ended, uint64_t ke
 
 }  // namespace
 
-Status delete_unneeded_parts(const std::string& address, const Catalogue& catalogue,
-                             const Stop& stop) {
+Result<bool> delete_unneeded_parts(const std::string& address, uint64_t keep_ms,
+                                   const Catalogue& catalogue, const std::string& own_part,
+                                   const Stop& stop) {
     GRAPE_ASSIGN(std::optional<ClusterArchive> archive, ClusterArchive::open(address, stop));
     if (!archive) return Status::make_io("the head of the cluster's archive is missing");
-    const uint64_t wanted_ms = archive->address().keep_ms;
+    bool is_behind = false;
     for (const GroupId group : archive->shards()) {
         const bool is_gone = group <= catalogue.last_serial && !catalogue.find_shard(group);
         if (!is_gone && archive->count_parts(group) == 1) continue;
-        const auto parts = archive->parts_of(group);
-        if (parts.status().code() == base::Code::corrupt) continue;  // it may be the last one
-        GRAPE_TRY(parts.status());
-        for (const ClusterArchive::Part& part : *parts) {
+        GRAPE_ASSIGN(const auto parts, archive->parts_of(group));
+        for (const ClusterArchive::Part& part : parts) {
             const auto replaces = [&part](const auto& other) { return is_ahead(other, part); };
-            uint64_t keep_ms = wanted_ms != 0 ? wanted_ms : part.head.keep_ms;
+            const bool has_ended = is_gone || std::ranges::any_of(parts, replaces);
+            uint64_t wait_ms = keep_ms != 0 ? keep_ms : part.head.keep_ms;
             // Its first state may be on its way.
-            if (!is_gone && part.spans.empty()) keep_ms = std::max(keep_ms, stored::kKeepMs);
-            GRAPE_TRY(
-                expire_part(part, is_gone || std::ranges::any_of(*parts, replaces), keep_ms, stop));
+            if (wait_ms == 0 || (!is_gone && part.spans.empty()))
+                wait_ms = std::max(wait_ms, stored::kKeepMs);
+            if (part.name == own_part) is_behind = has_ended && !part.spans.empty();
+            if (part.name != own_part) GRAPE_TRY(expire_part(part, has_ended, wait_ms, stop));
         }
     }
-    return {};
+    return is_behind;
 }
 
 }  // namespace grape::net::cluster::gateway

@@ -1,6 +1,7 @@
 #include "net/cluster/gateway/archive_keeper.h"
 
 #include <algorithm>
+#include <thread>
 
 #include "core/base/checksum.h"
 #include "core/base/nomem.h"
@@ -24,10 +25,15 @@ constexpr uint64_t kRoundMs = 250, kClaimEveryMs = 5000, kAnswerMs = 5000, kAtte
 // A restart is shorter than the first. The second lets a replica that has returned catch up.
 constexpr uint64_t kStandInAfterMs = 15'000, kStandInForMs = 60'000;
 
-bool can_archive(const View& view, GroupId group, ReplicaId replica) {
+bool is_archived(GroupId group, const Shard& shard) {
+    return group != kMetadataGroup && shard.is_listed() && !is_staged(shard.collection);
+}
+
+bool can_archive(const View& view, GroupId group, ReplicaId replica, uint64_t applied_min) {
     if (view.silence_ms(node_of(replica)) >= kStandInAfterMs) return false;
     const ReplicaReport* report = view.report_of(group, replica);
-    return report == nullptr || (!report->is_stalled && !report->is_faulty);
+    if (report == nullptr) return applied_min == 0;
+    return !report->is_stalled && !report->is_faulty && report->applied >= applied_min;
 }
 
 void add_progress(Progress& sum, const std::optional<engine::Health>& part) {
@@ -130,7 +136,7 @@ Status ArchiveKeeper::step(Progress& sum) {
                   [&](const auto& each) { return !view->catalogue->find_shard(each.first); });
     Status first;
     for (const auto& [group, shard] : view->catalogue->shards) {
-        if (group == kMetadataGroup || !shard.is_listed() || is_staged(shard.collection)) continue;
+        if (!is_archived(group, shard)) continue;
         if (Status followed = follow_shard(*view, group, sum); first.ok()) first = followed;
     }
     if (!is_chosen(*view, kMetadataGroup)) {
@@ -140,26 +146,33 @@ Status ArchiveKeeper::step(Progress& sum) {
         if (list_) {
             const Result<engine::Health> health = list_->database->health();
             add_progress(sum, health.ok() ? std::optional(*health) : std::nullopt);
+            if (health.ok() && health->archive && health->archive->is_over()) list_.reset();
         }
         if (first.ok()) first = expire_parts();
+        if (first.ok()) first = check_parts();
     }
     return claimed_.ok() ? first : claimed_;
 }
 
-// This also tells whether the store answers, before a replica would wait for it.
+// A head that has vanished is not made again: a file system may no longer be mounted.
 Status ArchiveKeeper::claim() {
     using storage::archive::kHeadName;
     const uint64_t id = host_.view()->catalogue->cluster_id;
     const storage::objects::Stop stop = within(kAnswerMs);
     storage::objects::ObjectStore& store = *address_.store;
     Result<storage::objects::Versioned> head = store.get(kHeadName, stop);
-    if (head.status().code() == base::Code::not_found) {
-        const auto made =
-            store.replace(kHeadName, storage::archive::encode_cluster_head(id), "", stop);
-        head = made.ok() || made.status().code() == base::Code::conflict
-                   ? store.get(kHeadName, stop)
-                   : made.status();
+    while (head.status().code() == base::Code::not_found && !has_claimed_) {
+        Status made =
+            store.replace(kHeadName, storage::archive::encode_cluster_head(id), "", stop).status();
+        if (made.code() == base::Code::conflict) {
+            std::this_thread::sleep_for(std::chrono::milliseconds(kTickMs));  // for another node
+            made = {};
+        }
+        if (made.ok()) made = stop();
+        head = made.ok() ? store.get(kHeadName, stop) : made;
+        if (!made.ok()) break;
     }
+    has_claimed_ = has_claimed_ || head.ok();
     claimed_ = head.status();
     if (head.ok() && storage::archive::decode_cluster_head(head->bytes) != id) {
         claimed_ = Status::make_exists(store.address(), ": another cluster or database writes ",
@@ -178,14 +191,20 @@ bool ArchiveKeeper::is_chosen(const View& view, GroupId group) {
         duty = {};
         return false;
     }
+    if (const ReplicaReport* report = view.report_of(group, own);
+        report != nullptr && view.now_ms >= duty.marked_ms + kStandInAfterMs) {
+        duty.old_index = std::exchange(duty.marked_index, report->applied);
+        duty.marked_ms = view.now_ms;
+    }
     const auto goes_first = [&](ReplicaId each) {
-        return each < own && can_archive(view, group, each);
+        return each < own && can_archive(view, group, each, duty.old_index);
     };
     // Without a majority, it is rather this node that is cut off.
     const bool is_first = own == std::ranges::min(settled);
     if (is_first || (std::ranges::none_of(settled, goes_first) && view.reaches_majority(group)))
         duty.needed_ms = view.now_ms;
-    if (duty.needed_ms == 0 || view.now_ms > duty.needed_ms + kStandInForMs) duty = {};
+    if (duty.needed_ms == 0 || view.now_ms > duty.needed_ms + kStandInForMs)
+        duty.needed_ms = duty.since_ms = duty.due_index = 0;
     if (duty.needed_ms != 0 && duty.since_ms == 0) duty.since_ms = view.now_ms;
     return duty.since_ms != 0;
 }
@@ -197,24 +216,23 @@ Status ArchiveKeeper::follow_shard(const View& view, GroupId group, Progress& su
     const std::shared_ptr<const host::ShardData> data = host_.shards().find(own);
     const ReplicaReport *report = view.report_of(group, own), *leader = view.leader_of(group);
     if (data == nullptr || report == nullptr) return {};
+    data->allow_sending(!report->is_faulty && claimed_.code() != base::Code::exists);
     const std::optional<engine::Health> health = data->health();
     // A replica that moves away writes until it is deleted.
     const bool is_leaving = !has(shard.settled, own) && claimed_.code() != base::Code::exists;
     const bool is_wanted = is_chosen(view, group) && !report->is_faulty;
-    const bool writes = health && health->archive && !health->archive->is_refused;
+    const bool writes = health && health->archive && !health->archive->is_over();
     add_progress(sum, health);
     Duty& duty = duties_[group];
-    if (is_wanted == writes || is_leaving) {
-        duty.since_ms = is_wanted ? view.now_ms : duty.since_ms;
-        return {};
-    }
+    if (is_wanted && writes) duty.since_ms = view.now_ms;
+    if (is_leaving || (is_wanted ? writes : !health || !health->archive)) return {};
     if (is_wanted) {
         sum.lag_ms = std::max(sum.lag_ms, view.now_ms - duty.since_ms);
         if (duty.due_index == 0 && leader != nullptr)
             duty.due_index = std::max({leader->commit, shard.fork_index, kSeedIndex});
         if (duty.due_index == 0 || report->applied < duty.due_index || !claimed_.ok()) return {};
         if (view.now_ms < duty.next_attempt_ms) return data->archive_failure();
-        if (monotonic_ms() >= claimed_ms_ + kClaimEveryMs) GRAPE_TRY(claim());
+        if (health && health->archive) GRAPE_TRY(claim());
         duty.next_attempt_ms = view.now_ms + kAttemptEveryMs;
     }
     host_.set_archived({group, own}, is_wanted);
@@ -237,29 +255,56 @@ Status ArchiveKeeper::follow_list() {
         GRAPE_TRY(list_->place()(request::CreateCollection{kListName, {}}).status());
         GRAPE_TRY(list_->place()(changes_between({}, *next)).status());
         GRAPE_TRY(list_->database->close());
-        GRAPE_ASSIGN(const auto part, engine::archive::new_part_name(engine::archive::kListShard));
-        return list_->open({}, engine::archive::address_of_part(host_.options().archive, part));
+        GRAPE_ASSIGN(list_part_, engine::archive::new_part_name(engine::archive::kListShard));
+        return list_->open({},
+                           engine::archive::address_of_part(host_.options().archive, list_part_));
     };
     if (Status written = base::catch_nomem(write); !written.ok()) {
         list_.reset();
         claimed_ = written;  // so that the next attempt waits
         return written;
     }
+    if (*next != listed_) next_check_ms_ = std::min(next_check_ms_, monotonic_ms() + kAnswerMs);
     listed_ = *std::move(next);
     listed_index_ = latest->index;
     return {};
 }
 
+// Finds nodes that lack the option, or whose folder is not shared.
+Status ArchiveKeeper::check_parts() {
+    constexpr uint64_t kEveryMs = 20'000, kQuietEveryMs = 300'000;
+    if (monotonic_ms() < next_check_ms_) return checked_;
+    next_check_ms_ = monotonic_ms() + kEveryMs;
+    const std::shared_ptr<const Catalogue> catalogue = host_.view()->catalogue;
+    const auto archive =
+        engine::archive::ClusterArchive::open(host_.options().archive, within(kAnswerMs));
+    checked_ = archive.status();
+    if (!archive.ok() || !*archive) return checked_;
+    const std::set<GroupId> earlier = std::exchange(missing_, {});
+    for (const auto& [group, shard] : catalogue->shards) {
+        if (!is_archived(group, shard) || (*archive)->count_parts(group) != 0) continue;
+        missing_.insert(group);
+        if (!earlier.contains(group)) continue;
+        checked_ = Status::make_not_found(address_.store->address(), ": has nothing of ",
+                                          catalogue->name_of(group),
+                                          "; all nodes need this address, and must share a folder");
+    }
+    if (missing_.empty()) next_check_ms_ = monotonic_ms() + kQuietEveryMs;
+    return checked_;
+}
+
 // A long round would delay the list, so it ends early, and the next one continues soon.
 Status ArchiveKeeper::expire_parts() {
-    constexpr uint64_t kHourMs = 3'600'000, kRoundMsMax = 60'000;
+    constexpr uint64_t kHourMs = 3'600'000, kRoundMsMax = 10'000;
     if (monotonic_ms() < next_expiry_ms_) return {};
     const uint64_t keep_ms = address_.keep_ms != 0 ? address_.keep_ms : storage::archive::kKeepMs;
     GRAPE_ASSIGN(const auto catalogue, host_.latest_catalogue(kAnswerMs));
-    Status expired =
-        delete_unneeded_parts(host_.options().archive, *catalogue, within(kRoundMsMax));
-    next_expiry_ms_ = monotonic_ms() + std::min(keep_ms / 8, expired.ok() ? kHourMs : kRoundMsMax);
-    return expired;
+    const Result<bool> is_behind = delete_unneeded_parts(
+        host_.options().archive, address_.keep_ms, *catalogue, list_part_, within(kRoundMsMax));
+    next_expiry_ms_ =
+        monotonic_ms() + std::min(keep_ms / 8, is_behind.ok() ? kHourMs : 3 * kRoundMsMax);
+    if (is_behind.ok() && *is_behind) list_.reset();  // or it would expire
+    return is_behind.status();
 }
 
 }  // namespace grape::net::cluster::gateway

@@ -34,6 +34,8 @@ class ArchiveKeeper {
         uint64_t since_ms = 0;   // when it was chosen; 0: it is not
         uint64_t due_index = 0;  // it must have applied this entry before it begins
         uint64_t next_attempt_ms = 0;
+        // What this replica had applied at `marked_ms`, and at the mark before.
+        uint64_t marked_ms = 0, marked_index = 0, old_index = 0;
     };
 
     void run();
@@ -42,6 +44,7 @@ class ArchiveKeeper {
     bool is_chosen(const View& view, GroupId group);
     base::Status follow_shard(const View& view, GroupId group, engine::archive::Progress& sum);
     base::Status follow_list();
+    base::Status check_parts();
     base::Status expire_parts();
     storage::objects::Stop within(uint64_t wait_ms) const;
 
@@ -53,8 +56,13 @@ class ArchiveKeeper {
     // Only the thread uses these.
     base::Status claimed_;
     uint64_t claimed_ms_ = 0, next_expiry_ms_ = 0, listed_index_ = 0;
+    bool has_claimed_ = false;
+    uint64_t next_check_ms_ = 0;
+    std::set<GroupId> missing_;  // the shards without a part at the last check
+    base::Status checked_;
     std::map<GroupId, Duty> duties_;
     std::optional<Temporary> list_;
+    std::string list_part_;
     std::map<uint64_t, std::string> listed_;  // the payloads of its points
     mutable base::Mutex mutex_;
     engine::archive::Progress progress_ GRAPE_GUARDED_BY(mutex_);

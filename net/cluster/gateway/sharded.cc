@@ -309,7 +309,8 @@ Sharded::Replies Sharded::send(const Parts& parts, Level level, bool is_check,
         if (catalogue_->format >= 4 && !hides_expired_ && !engine::is_read(client) &&
             engine::is_read(own))
             own.room_bytes = 1;
-        if (catalogue_->format >= 5 && request::kind_of(body) == request::Kind::points)
+        if (catalogue_->format >= 5 &&
+            (is_write(level) || request::kind_of(body) == request::Kind::points))
             own.wall_ms = base::Clock::system().wall_ms();
         if (is_write(level)) own.write.idempotency_key = context_.idempotency_key;
         if (is_new && part != nullptr) own.part = std::make_shared<request::SearchPart>(*part);

@@ -55,6 +55,7 @@ Status Temporary::open(const base::Path& other, const std::string& archive) {
     options.path = other.empty() ? path : other;
     options.key = key;
     options.archive = archive;
+    options.steering = std::make_shared<engine::archive::Steering>(true);
     options.background = false;
     options.memory_bytes_max = memory_bytes_max;
     options.durability = request::Durability::none;

@@ -46,6 +46,7 @@ Status note_new_part(const base::Path& directory, const std::string& archive, Gr
 // The replica must work whatever has happened to the archive.
 Result<std::unique_ptr<engine::Database>> ShardData::open_database(engine::OpenOptions options) {
     options.archive = own_part(directory_, node_.archive);
+    options.steering = steering_;
     Result<std::unique_ptr<engine::Database>> database = engine::Database::open(options);
     if (options.archive.empty()) return database;
     note_archive(database.status());
@@ -54,15 +55,28 @@ Result<std::unique_ptr<engine::Database>> ShardData::open_database(engine::OpenO
     return engine::Database::open(options);
 }
 
-// A part that has only failed to open is tried again, so that failures leave no garbage.
+// If the store hangs, many replicas in turn would otherwise hold up those that apply entries.
+Status ShardData::close_database(engine::Database& database) {
+    using engine::archive::Steering;
+    constexpr uint64_t kImpatientMs = 30'000;
+    if (node_.archive.empty()) return database.close();
+    const Result<engine::Health> before = database.health();
+    const uint64_t begin_ms = link::monotonic_ms();
+    steering_->closing_ms = begin_ms < *node_.impatient_until_ms ? 0 : Steering::kClosingMs;
+    Status closed = database.close();
+    if (before.ok() && before->archive && steering_->closing_ms != 0 &&
+        link::monotonic_ms() >= begin_ms + Steering::kClosingMs)
+        *node_.impatient_until_ms = link::monotonic_ms() + kImpatientMs;
+    return closed;
+}
+
 Status ShardData::set_archived(GroupId group, bool is_wanted) {
     const std::optional<engine::Health> now = health();
     if (!now) return {};
-    const bool is_refused =
-        now->archive ? now->archive->is_refused : archive_failure().code() == base::Code::exists;
-    if (is_wanted == now->archive.has_value() && !is_refused) return {};
+    const bool is_over = now->archive && now->archive->is_over();
+    if (is_wanted == now->archive.has_value() && !is_over) return {};
     Status noted;
-    if (!is_wanted || is_refused || own_part(directory_, node_.archive).empty()) {
+    if (!is_wanted || is_over || own_part(directory_, node_.archive).empty()) {
         noted = base::remove_file(note_in(directory_), nullptr);
         if (noted.ok() && is_wanted) noted = note_new_part(directory_, node_.archive, group);
     }

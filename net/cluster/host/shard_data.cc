@@ -192,7 +192,7 @@ Status ShardData::close() {
         last.swap(open_);
         taken_failures_ = 0;
     }
-    return last == nullptr ? Status() : last->database->close();
+    return last == nullptr ? Status() : close_database(*last->database);
 }
 
 Status ShardData::fit_memory() {
@@ -233,6 +233,8 @@ Status ShardData::apply(const Job& job, std::vector<raft::Data>& results) {
 
 Result<raft::Data> ShardData::run(const raft::Entry& entry) {
     const std::shared_ptr<engine::Database> database = current()->database;
+    // The archive gets the time of the request, which is long ago if this replica catches up.
+    steering_->commit_ms = 0;
     if (entry.command == nullptr) {
         GRAPE_TRY(database->commit_nothing());
         return raft::Data();
@@ -247,6 +249,7 @@ Result<raft::Data> ShardData::run(const raft::Entry& entry) {
                .room_bytes = request.room_bytes,
                .counts_indexes = request.counts_indexes,
                .wall_ms = request.wall_ms};
+    steering_->commit_ms = request.wall_ms != 0 ? request.wall_ms : UINT64_MAX;
     period_ = std::max(period_, request.wall_ms / kPeriodMs);
     Result<reply::Reply> reply = write(*entry.command, request);
     // Another shard may be responsible for some of the points now, so a split must be reported.

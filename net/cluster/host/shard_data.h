@@ -46,6 +46,8 @@ struct Surroundings {
     MemoryShares* memory = nullptr;
     bool is_random_part = false;  // as in engine::snapshot::Sizes
     std::string archive = {};     // of the cluster; may be empty
+    // Of the node: until then, closing does not wait for the archive, because it has been slow.
+    std::atomic<uint64_t>* impatient_until_ms = nullptr;
 };
 
 // A state of a replica that can be copied while this object exists and the database stays open.
@@ -70,6 +72,9 @@ class ShardData {
     // archive is no error, but archive_failure() returns it.
     base::Status set_archived(GroupId group, bool is_wanted);
     base::Status archive_failure() const;
+    // A replica that has just been loaded may turn out to be faulty, so it sends nothing until
+    // this.
+    void allow_sending(bool is_allowed) const { steering_->may_send = is_allowed; }
     uint64_t applied() const { return applied_; }
     // A refused command is only a result. After an error, the job can be repeated if the database
     // is closed first. Adds the result of each entry, up to the one that has failed.
@@ -146,6 +151,7 @@ class ShardData {
     base::Result<reply::Reply> write(std::string_view command, const request::Request& request);
     // shard_archive.cc
     base::Result<std::unique_ptr<engine::Database>> open_database(engine::OpenOptions options);
+    base::Status close_database(engine::Database& database);
     void note_archive(const base::Status& outcome);
     // shard_split.cc
     base::Result<raft::Data> run(const SplitStep& step);
@@ -157,6 +163,8 @@ class ShardData {
 
     const base::Path directory_;
     const Surroundings node_;
+    const std::shared_ptr<engine::archive::Steering> steering_ =
+        std::make_shared<engine::archive::Steering>(false);
     uint64_t applied_ = 0, memory_bytes_max_ = 0;
     std::optional<payload::PointId> trimmed_;  // all points before it belong to this shard
     std::vector<std::shared_ptr<Half>> halves_;

@@ -141,6 +141,7 @@ Surroundings Shards::surroundings_of(ReplicaId replica) {
                         [this, replica](GroupId child) { fork(replica, child); },
                         &memory_};
     out.archive = options_.archive;
+    out.impatient_until_ms = &impatient_until_ms_;
     for (const auto& [group, shard] : catalogue_->shards) {
         if (group == kMetadataGroup || std::ranges::count(shard.hosts, replica) == 0) continue;
         const Collection& collection = catalogue_->collections.at(shard.collection);

@@ -73,7 +73,8 @@ void take_over(const syntax::Arguments& arguments) {
     must_succeed(database.close());
 }
 
-void copy_into(const syntax::Arguments& arguments, const std::string& moment) {
+void copy_into(const syntax::Arguments& arguments, const support::Json& report,
+               const std::string& moment) {
     refuse_unless(arguments.has("collection"),
                   "DATABASE exists; name a new directory, or a collection with --collection");
     refuse_unless(!arguments.has("take-over"), "--take-over: needs a new directory");
@@ -86,11 +87,14 @@ void copy_into(const syntax::Arguments& arguments, const std::string& moment) {
             support::cat("collection '", to, "' exists; add --replace, or --as with another name"));
     }
     if (requests::is_url(arguments.text("DATABASE"))) {
+        // The server has another working directory.
+        const std::string location =
+            report["address"].text() + moment.substr(std::min(moment.find('?'), moment.size()));
         const std::string escaped = input::collection_path(from);
         session.rest("PUT",
                      support::cat(input::collection_path(to), "/snapshots/recover?from_collection=",
                                   escaped.substr(escaped.rfind('/') + 1)),
-                     support::cat("{\"location\":", support::quote(moment), "}"));
+                     support::cat("{\"location\":", support::quote(location), "}"));
     } else {
         must_succeed(
             session.database().restore_collection(moment, from, to, requests::database_key()));
@@ -98,23 +102,37 @@ void copy_into(const syntax::Arguments& arguments, const std::string& moment) {
     session.close();
 }
 
-// The directory gets its name when it is complete.
-void merge_to_new(const syntax::Arguments& arguments, const std::string& moment,
-                  const std::vector<std::string>& names) {
+// The directory gets its name when it is complete. Returns the collections that it has.
+size_t merge_to_new(const syntax::Arguments& arguments, const std::string& moment,
+                    const std::vector<std::string>& names,
+                    const std::function<void(const std::string&)>& warn) {
     refuse_unless(!arguments.has("as"), "--as: needs a DATABASE that exists");
     std::string target = arguments.text("DATABASE");
     while (target.size() > 1 && target.ends_with('/')) target.pop_back();
     const std::string unfinished = target + ".unfinished";
     for (const std::string& each : {target, unfinished}) {
-        if (base::system::check_right(name_of(each), base::system::Right::none) == 0)
+        std::vector<std::string> entries;
+        if (base::system::check_right(name_of(each), base::system::Right::none) == 0 &&
+            (base::system::list(name_of(each), entries) != 0 || !entries.empty()))
             throw support::Failure(support::Exit::exists, support::cat(each, ": exists already"));
     }
     OpenOptions options;
     options.key = requests::database_key();
+    size_t count = 0;
     try {
         Database database = requests::must(Database::open(unfinished, options));
-        for (const std::string& name : names)
-            must_succeed(database.restore_collection(moment, name, name, options.key));
+        for (const std::string& name : names) {
+            const Status restored = database.restore_collection(moment, name, name, options.key);
+            count += restored ? 1U : 0U;
+            if (restored) continue;
+            const support::Exit exit = requests::failure_of(restored.error()).code();
+            // Only these are faults of one collection.
+            if (names.size() == 1 ||
+                (exit != support::Exit::damaged && exit != support::Exit::invalid &&
+                 exit != support::Exit::not_found))
+                must_succeed(restored);
+            warn(support::cat("'", name, "' cannot be restored: ", restored.error().message));
+        }
         must_succeed(database.close());
     } catch (...) {
         base::system::remove_tree(name_of(unfinished));
@@ -122,38 +140,46 @@ void merge_to_new(const syntax::Arguments& arguments, const std::string& moment,
     }
     if (const int error = base::system::rename(name_of(unfinished), name_of(target)))
         throw support::Failure(support::Exit::io, support::cat(target, ": ", std::strerror(error)));
+    return count;
+}
+
+bool is_named(const support::Json& collection, const std::string& name) {
+    return collection["name"].text() == name ||
+           std::ranges::count(collection["aliases"].elements(), name, &support::Json::text) != 0;
 }
 
 support::Exit restore_cluster(const syntax::Arguments& arguments, const support::Json& report,
                               bool exists, support::Output& out) {
     refuse_unless(!arguments.has("take-over"), "--take-over: a new cluster needs a new archive");
-    // A time like -10m must be the same for all collections.
-    const std::string& address = arguments.text("ARCHIVE");
-    const std::string moment =
-        arguments.has("at") ? with_parameter(address, "at", report["at"].text()) : address;
     refuse_unless(report.find("collections").has_value(),
                   "the archive is encrypted; set GRAPE_KEY");
-    std::vector<std::string> names;
-    std::string warnings;
-    bool is_complete = true;
+    // The newest moment, or one like -10m, must be the same for all collections.
+    const std::string& address = arguments.text("ARCHIVE");
+    const bool has_time =
+        address.find("?at=") != address.npos || address.find("&at=") != address.npos;
+    const std::string moment =
+        has_time ? address : with_parameter(address, "at", report["at"].text());
+    std::vector<std::string> names, warnings;
+    const auto warn = [&](const std::string& text) {
+        out.hint("warning: " + text);
+        warnings.push_back(support::quote_any(text));
+    };
+    for (const support::Json& each : report["warnings"].elements()) warn(each.text());
+    size_t wanted = 0, count = 1;
     for (const support::Json& each : report["collections"].elements()) {
-        const std::string name = each["name"].text();
-        if (arguments.has("collection") && arguments.text("collection") != name) continue;
-        for (const support::Json& warning : each["warnings"].elements()) {
-            out.hint("warning: " + warning.text());
-            warnings += support::cat(warnings.empty() ? "" : ",", warning.raw());
-        }
-        if (each["complete"].boolean()) names.push_back(name);
-        is_complete = is_complete && each["complete"].boolean();
+        if (arguments.has("collection") && !is_named(each, arguments.text("collection"))) continue;
+        for (const support::Json& warning : each["warnings"].elements()) warn(warning.text());
+        if (each["complete"].boolean()) names.push_back(each["name"].text());
+        ++wanted;
     }
     if (arguments.has("collection")) names = {arguments.text("collection")};
-    exists ? copy_into(arguments, moment) : merge_to_new(arguments, moment, names);
-    const std::string count = std::to_string(names.size());
-    out.line(
-        out.json()
-            ? support::cat("{\"collections\":", count, ",\"warnings\":[", warnings, "]}")
-            : support::cat("restored ", count, names.size() == 1 ? " collection" : " collections"));
-    return is_complete ? support::Exit::ok : support::Exit::damaged;
+    if (exists) copy_into(arguments, report, moment);
+    if (!exists) count = merge_to_new(arguments, moment, names, warn);
+    out.line(out.json() ? support::cat("{\"collections\":", std::to_string(count),
+                                       ",\"warnings\":[", support::join(warnings, ","), "]}")
+                        : support::cat("restored ", std::to_string(count),
+                                       count == 1 ? " collection" : " collections"));
+    return count >= wanted ? support::Exit::ok : support::Exit::damaged;
 }
 
 // Shards that the newest list lacks have only their number.
@@ -205,8 +231,8 @@ support::Exit run_restore(const syntax::Arguments& arguments, support::Output& o
         Database::describe_archive(chosen_moment(arguments), false, requests::database_key()));
     const std::string& target = arguments.text("DATABASE");
     const bool exists = requests::is_url(target) || is_database(target);
-    if (const auto report = support::Json::of(bytes.view()); report["cluster"].boolean())
-        return restore_cluster(arguments, report, exists, out);
+    const support::Json report = support::Json::of(bytes.view());
+    if (report["cluster"].boolean()) return restore_cluster(arguments, report, exists, out);
     refuse_unless(!arguments.has("take-over") || !arguments.has("collection"),
                   "--take-over: needs the whole database, and not --collection");
     OpenOptions options;
@@ -220,7 +246,7 @@ support::Exit run_restore(const syntax::Arguments& arguments, support::Output& o
         std::string moment = chosen_moment(arguments);
         if (moment.find("commit=") == std::string::npos)
             moment = with_parameter(moment, "commit", std::to_string(commit));
-        copy_into(arguments, moment);
+        copy_into(arguments, report, moment);
     } else {
         copy_to_new(arguments, source, !out.json() && !arguments.has("quiet"));
         if (arguments.has("take-over")) take_over(arguments);
