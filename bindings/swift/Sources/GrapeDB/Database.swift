@@ -20,13 +20,16 @@ public struct OpenOptions: Sendable {
     public var buildThreadsMax: UInt64
     /// See docs/encryption.md.
     public var key: String?
+    /// The address of a continuous backup; see docs/archive.md.
+    public var archive: String?
 
     public init(
         create: Bool = true, readOnly: Bool = false, lowPriority: Bool = false, durability: Durability = .full,
-        memoryBytesMax: UInt64 = 0, buildThreadsMax: UInt64 = 0, key: String? = nil
+        memoryBytesMax: UInt64 = 0, buildThreadsMax: UInt64 = 0, key: String? = nil, archive: String? = nil
     ) {
         (self.create, self.readOnly, self.lowPriority, self.durability) = (create, readOnly, lowPriority, durability)
         (self.memoryBytesMax, self.buildThreadsMax, self.key) = (memoryBytesMax, buildThreadsMax, key)
+        self.archive = archive
     }
 }
 
@@ -73,7 +76,10 @@ public final class Database: Sendable {
             var pointer: OpaquePointer?
             try withCText(given.key, named: "key") { key in
                 options.key = key
-                try withCText(path, named: "directory") { path in try check { grape_open(path, &options, &pointer, $0) } }
+                try withCText(given.archive, named: "archive") { archive in
+                    options.archive = archive
+                    try withCText(path, named: "directory") { path in try check { grape_open(path, &options, &pointer, $0) } }
+                }
             }
             return Database(Handle(pointer: pointer))
         }

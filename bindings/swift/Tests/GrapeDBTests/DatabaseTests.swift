@@ -35,6 +35,14 @@ final class DatabaseTests: XCTestCase {
         expect(await failure { try await Database.open(URL(string: "mailto:a")!) }?.field, "directory")
     }
 
+    func testAnArchiveGetsTheChanges() async throws {
+        let archive = newFolder()
+        let database = try await Database.open(newFolder(), OpenOptions(archive: archive.path))
+        _ = try await someTrees(in: database)
+        try await database.close()
+        expect(try await Database.open(archive).collections(), ["trees"])
+    }
+
     func testTheLastReferenceClosesTheDatabase() async throws {
         let folder = newFolder()
         _ = try await someTrees(in: Database.open(folder))
