@@ -1,6 +1,5 @@
 """Kills a writer while its store fails, delays and repeats requests. GRAPE_ROUNDS sets the number of kills."""
 
-import contextlib
 import os
 import random
 import subprocess
@@ -10,7 +9,7 @@ import time
 
 import grapedb
 import workload
-from archive_support import grape, refusal, spans
+from archive_support import commit_of, grape, refusal, spans
 from server_support import wait_until
 
 
@@ -55,8 +54,11 @@ def follow(address, seed, is_done, seen):
     try:
         with grapedb.open(address + "&follow=20ms") as follower:
             while not is_done.wait(0.3):
-                with contextlib.suppress(grapedb.CorruptError):  # its state may expire
+                commit = commit_of(follower)
+                try:
                     seen.append(model.step_in(follower))
+                except grapedb.CorruptError:
+                    assert spans(address)[0]["first"]["commit"] >= commit, "its state has not expired"
     except BaseException as error:
         seen.append(error)
 
