@@ -101,8 +101,9 @@ support::Exit run_search(const syntax::Arguments& arguments, support::Output& ou
     requests::Session session(arguments, requests::Access::read);
     std::string members = requests::query_members(arguments, query, session, candidates);
     members += options(arguments) + matches_member(arguments, out, session);
-    const support::Json result = session.on_collection("query_points", members, query.blobs);
-    std::vector<support::Json> points = result["points"].elements();
+    // A copy, because reranking sends further requests.
+    const std::string result(session.on_collection("query_points", members, query.blobs).raw());
+    std::vector<support::Json> points = support::Json::of(result)["points"].elements();
     std::string page;
     if (candidates && !points.empty()) {
         page = reranked(arguments, points, session);
