@@ -25,11 +25,10 @@ public struct OpenOptions: Sendable {
 
     public init(
         create: Bool = true, readOnly: Bool = false, lowPriority: Bool = false, durability: Durability = .full,
-        memoryBytesMax: UInt64 = 0, buildThreadsMax: UInt64 = 0, key: String? = nil, archive: String? = nil
+        memoryBytesMax: UInt64 = 0, buildThreadsMax: UInt64 = 0, key: String? = nil
     ) {
         (self.create, self.readOnly, self.lowPriority, self.durability) = (create, readOnly, lowPriority, durability)
         (self.memoryBytesMax, self.buildThreadsMax, self.key) = (memoryBytesMax, buildThreadsMax, key)
-        self.archive = archive
     }
 }
 

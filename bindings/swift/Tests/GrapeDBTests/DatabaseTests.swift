@@ -37,7 +37,9 @@ final class DatabaseTests: XCTestCase {
 
     func testAnArchiveGetsTheChanges() async throws {
         let archive = newFolder()
-        let database = try await Database.open(newFolder(), OpenOptions(archive: archive.path))
+        var options = OpenOptions()
+        options.archive = archive.path
+        let database = try await Database.open(newFolder(), options)
         _ = try await someTrees(in: database)
         try await database.close()
         expect(try await Database.open(archive).collections(), ["trees"])
