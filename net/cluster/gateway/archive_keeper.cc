@@ -22,8 +22,8 @@ using link::monotonic_ms;
 namespace {
 
 constexpr uint64_t kRoundMs = 250, kClaimEveryMs = 5000, kAnswerMs = 5000, kAttemptEveryMs = 10'000;
-// A restart is shorter than the first. The second lets a replica that has returned catch up.
-constexpr uint64_t kStandInAfterMs = 15'000, kStandInForMs = 60'000;
+constexpr uint64_t kStandInAfterMs = 15'000;  // longer than the restart of a node
+constexpr uint64_t kStandInForMs = 60'000;    // a sender that has returned catches up meanwhile
 
 bool is_archived(GroupId group, const Shard& shard) {
     return group != kMetadataGroup && shard.is_listed() && !is_staged(shard.collection);
@@ -182,7 +182,7 @@ Status ArchiveKeeper::claim() {
     return claimed_;
 }
 
-// The oldest replica that is able writes, because a new writer sends all files.
+// Chooses the oldest working replica. That choice seldom changes, and a new sender sends all files.
 bool ArchiveKeeper::is_chosen(const View& view, GroupId group) {
     const Replicas& settled = view.catalogue->shards.at(group).settled;
     const ReplicaId own = replica_on(settled, view.self);
