@@ -66,9 +66,10 @@ Result<std::optional<ClusterArchive>> ClusterArchive::open(const std::string& ad
                  Address::read(address, Address::Use::read, base::Clock::system().wall_ms()));
     storage::objects::ObjectStore& store = *out.given_.store;
     const Result<storage::objects::Versioned> head = store.get(stored::kHeadName, out.stop_);
-    if (!head.ok() && head.status().code() != base::Code::not_found) return head.status();
-    if (!head.ok() || !stored::decode_cluster_head(head->bytes))
-        return std::optional<ClusterArchive>();
+    // A second look could find the head of a cluster, and take it for that of a database.
+    if (head.status().code() == base::Code::not_found) return stored::missing_archive(store);
+    GRAPE_TRY(head.status());
+    if (!stored::decode_cluster_head(head->bytes)) return std::optional<ClusterArchive>();
     if (out.given_.wish.commit)
         return Status::make_invalid("commit: each shard of a cluster has its own; name a time");
     const auto take = [&out](const storage::objects::Listed& listed) {

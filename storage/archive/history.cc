@@ -55,11 +55,14 @@ Result<Outline> choose_period(const std::vector<Outline>& all, const Wish& wish,
 
 }  // namespace
 
-Result<StoredHead> read_head(ObjectStore& store, const Stop& stop) {
-    Result<StoredHead> head = read_stored(store, kHeadName, stop);
-    if (head.status().code() != base::Code::not_found) return head;
+Status missing_archive(const ObjectStore& store) {
     return Status::make_not_found(store.address(), ": there is no archive")
         .with_detail(base::Detail::database);
+}
+
+Result<StoredHead> read_head(ObjectStore& store, const Stop& stop) {
+    Result<StoredHead> head = read_stored(store, kHeadName, stop);
+    return head.status().code() == base::Code::not_found ? missing_archive(store) : head;
 }
 
 // A writer that fails after it has stored a period may store it again, with more changes.

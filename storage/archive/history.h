@@ -15,7 +15,9 @@ struct StoredHead {
     Head head;
     std::string version;
 };
-// Returns Code::not_found if there is no archive.
+// The error for a store without a head. Its code is Code::not_found.
+base::Status missing_archive(const objects::ObjectStore& store);
+// Returns missing_archive() if there is no head.
 base::Result<StoredHead> read_head(objects::ObjectStore& store, const objects::Stop& stop);
 
 // Visits the finished periods that have not expired, the oldest first, until `visit` returns false.

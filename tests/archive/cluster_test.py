@@ -339,3 +339,13 @@ def test_a_second_writer_is_refused(folder):
             wait_until(lambda: metric(cluster[1], "failing") == 1)
             assert "another cluster or database writes" in cluster[1].log()
         assert spans(name) == before
+
+
+def test_an_archive_that_begins_during_a_restore_is_missing_or_whole(folder, store):
+    with Cluster(folder, size=1, storage__archive=store.address + "?interval=50ms") as cluster:
+        cluster[1].fill()
+        wanted = wait_for_archive(cluster[1], store.address)
+    late = [refusal(404, "NoSuchKey")]
+    store.answer = lambda request: late.pop() if late else store.forward(request)
+    assert restored(store.address) is None
+    assert restored(store.address) == wanted

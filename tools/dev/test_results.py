@@ -87,7 +87,7 @@ def add_gtest(outcome, report):
 def add_pytest(outcome, name, report):
     for case in report.iter("testcase"):
         if problems := case.findall("failure") + case.findall("error"):
-            outcome.fail(case.get("name") + ": " + problems[0].get("message", "").partition("\n")[0][:200])
+            outcome.fail(case.get("name") + ": " + problems[0].get("message", "").partition("\n")[0][:600])
         elif case.find("skipped") is not None:
             outcome.skipped.append(f"{name}.{case.get('name')}")
         else:

@@ -65,7 +65,7 @@ Result<bool> delete_unneeded_parts(const std::string& address, uint64_t keep_ms,
                                    const Catalogue& catalogue, const std::string& own_part,
                                    const Stop& stop) {
     GRAPE_ASSIGN(std::optional<ClusterArchive> archive, ClusterArchive::open(address, stop));
-    if (!archive) return Status::make_io("the head of the cluster's archive is missing");
+    if (!archive) return Status::make_io("the archive is no longer that of a cluster");
     bool is_behind = false;
     for (const GroupId group : archive->shards()) {
         const bool is_gone = group <= catalogue.last_serial && !catalogue.find_shard(group);
