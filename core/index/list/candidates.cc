@@ -45,7 +45,6 @@ Candidates::Candidates(const Space& space, const FlatQuery& query, Items items, 
 
 base::Result<double> Candidates::add(const CodeList& list, uint32_t number,
                                      ListScanner::Frame* frame) {
-    constexpr size_t kPendingMax = 4096;
     GRAPE_TRY(query_.stop.check());
     const auto before = std::ssize(pending_);
     const double centre = scanner_.scan(list, number, bound(), deviations_, pending_, frame);
@@ -56,8 +55,9 @@ base::Result<double> Candidates::add(const CodeList& list, uint32_t number,
         pending_.erase(std::remove_if(pending_.begin() + before, pending_.end(), fails),
                        pending_.end());
     }
-    if (defers_ || pending_.size() > kPendingMax) GRAPE_TRY(improve());
-    if (pending_.size() > kPendingMax / 2) GRAPE_TRY(finish());
+    if (defers_ || pending_.size() > pending_max_) GRAPE_TRY(improve());
+    if (pending_.size() > pending_max_ / 2) GRAPE_TRY(finish());
+    if (pending_.capacity() > 4 * pending_max_) pending_.shrink_to_fit();  // after a long list
     return centre;
 }
 
@@ -144,6 +144,18 @@ Status Candidates::score_until(float Estimate::*value) {
     return {};
 }
 
+Status Candidates::hold(size_t first, size_t count) {
+    blocks_.clear();
+    for (size_t i = first; i < first + count; ++i) {
+        if (vectors_[i] != nullptr) continue;
+        const Place& place = places_[i].first;
+        GRAPE_ASSIGN(blocks_.emplace_back(), place.data->block(place.position, 1));
+        vectors_[i] = blocks_.back().vectors;
+    }
+    prefetch_vectors({&vectors_[first], count}, space_.row_bytes());
+    return {};
+}
+
 Status Candidates::score(std::span<const Estimate> due, size_t count) {
     const std::span<const Estimate> entries = due.first(count);
     const FlatShape& shape = space_.shape();
@@ -169,19 +181,12 @@ Status Candidates::score(std::span<const Estimate> due, size_t count) {
         }
     }
     const vector::ScoreBlock kernel = vector::score_block(shape.datatype, shape.distance);
-    VectorBlock block;
     for (size_t i = 0; i < places_.size(); ++i) {
         const auto& [place, entry] = places_[i];
         GRAPE_TRY(query_.stop.check());
-        if (i % kAtOnce == 0)
-            prefetch_vectors({&vectors_[i], std::min(kAtOnce, places_.size() - i)},
-                             space_.row_bytes());
-        if (vectors_[i] == nullptr) {
-            GRAPE_ASSIGN(block, place.data->block(place.position, 1));
-        }
+        if (i % kAtOnce == 0) GRAPE_TRY(hold(i, std::min(kAtOnce, places_.size() - i)));
         float score = 0;
-        kernel(query_.query, vectors_[i] != nullptr ? vectors_[i] : block.vectors, 0, 1, shape.dim,
-               &score);
+        kernel(query_.query, vectors_[i], 0, 1, shape.dim, &score);
         const float key = key_of_score(score, shape.distance);
         if (key > query_.top->bound()) continue;
         if (query_.test != nullptr) {
@@ -191,6 +196,7 @@ Status Candidates::score(std::span<const Estimate> due, size_t count) {
         if (key < query_.top->bound()) hits_.push_back(*entry);
         query_.top->offer({key, place.row});
     }
+    blocks_.clear();
     return {};
 }
 

@@ -38,6 +38,8 @@ class Candidates {
     double bound() const { return std::min(scanner_.value_of(query_.top->bound()), guessed_); }
     // Lets estimates stand in for exact scores until finish(), which reads all vectors together.
     void defer() { defers_ = true; }
+    // Saves memory, but scores some candidates that a later bound would have ruled out.
+    void keep_few() { pending_max_ = 256; }
     // Returns the value of the list's centre.
     base::Result<double> add(const CodeList& list, uint32_t number,
                              ListScanner::Frame* frame = nullptr);
@@ -54,6 +56,8 @@ class Candidates {
     base::Status guess();
     base::Status announce(std::span<const Estimate> due);
     base::Status score_until(float Estimate::*value);
+    // Brings the vectors of these places into memory, and requests them for the CPU's cache.
+    base::Status hold(size_t first, size_t count);
     // Scores the first `count`.
     base::Status score(std::span<const Estimate> due, size_t count);
 
@@ -66,6 +70,8 @@ class Candidates {
     std::vector<Estimate> pending_, hits_;
     std::vector<std::pair<Place, const Estimate*>> places_;
     std::vector<const uint8_t*> vectors_;  // of these places; null unless they are in memory
+    std::vector<VectorBlock> blocks_;      // own those that hold() has read last
+    size_t pending_max_ = 4096;
     bool defers_ = false, reads_ahead_ = false;
     std::vector<Estimate> guesses_;  // a heap
     double guessed_ = HUGE_VAL;      // the value of the worst of them, once they are enough

@@ -34,7 +34,9 @@ class Probe {
               [&find, own](const Estimate& entry) -> Result<Place> {
                   return entry.item == own[0] || entry.item == own[1] ? Place() : find(entry);
               },
-              is_far ? deviations_for(kDefaultRecall, 10) : kDeviations) {}
+              is_far ? deviations_for(kDefaultRecall, 10) : kDeviations) {
+        if (!is_far) walk_.candidates().keep_few();  // hundreds of probes exist at once
+    }
 
     // Gives the pass over all partitions a good bound.
     Status start() {
