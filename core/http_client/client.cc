@@ -5,6 +5,7 @@
 
 #include "core/base/nomem.h"
 #include "core/base/result.h"
+#include "core/base/system/machine.h"
 #include "core/base/system/process.h"
 #include "core/http_client/curl.h"
 
@@ -164,7 +165,7 @@ class Client::Channel {
         transfers.reserve(requests.size());
         for (const Request& each : requests) transfers.emplace_back(curl_, each);
         std::vector<Response> out(requests.size());
-        free_.reserve(std::min(requests.size(), kConnectionsMax));
+        free_.reserve(std::min(requests.size(), connections_));
         const Status ended = base::catch_nomem([&] { return run(transfers); });
         for (size_t i = 0; i < out.size(); ++i) {
             Transfer& each = transfers[i];
@@ -181,9 +182,9 @@ class Client::Channel {
     Status run(std::span<Transfer> transfers) {
         if (multi_ == nullptr) return base::out_of_memory();
         if (transfers.size() > 1)
-            curl_.multi_setopt(multi_, curl::kMultiMaxConnects, static_cast<long>(kConnectionsMax));
+            curl_.multi_setopt(multi_, curl::kMultiMaxConnects, static_cast<long>(connections_));
         for (size_t started = 0, done = 0;;) {
-            for (; started < transfers.size() && started - done < kConnectionsMax; ++started) {
+            for (; started < transfers.size() && started - done < connections_; ++started) {
                 GRAPE_TRY(start(transfers[started]));
                 done += transfers[started].is_done ? 1U : 0U;
             }
@@ -243,9 +244,14 @@ class Client::Channel {
 
     const curl::Library& curl_ = *curl::library();
     curl::Multi* const multi_ = curl_.multi_init();
+    const size_t connections_ = connections_max();
     std::vector<curl::Easy*> free_;
     bool is_used_ = false;
 };
+
+size_t connections_max() {
+    return static_cast<size_t>(std::clamp<uint64_t>(base::system::descriptors_max() / 8, 1, 256));
+}
 
 Status check_available() {
     base::system::reserve_standard_streams();  // libcurl opens files and sockets

@@ -15,7 +15,8 @@
 
 namespace grape::http_client {
 
-inline constexpr size_t kConnectionsMax = 128;  // of one call
+// Of one call: 256, or an eighth of the descriptors of the process.
+size_t connections_max();
 
 // Files in the format PEM. Without `authorities`, those of the system are trusted.
 struct TlsFiles {

@@ -17,7 +17,6 @@ namespace {
 // A request costs more than fetching a small gap, and a second round more than fetching larger
 // ones.
 constexpr uint64_t kGapBytesMin = 16u << 10, kGapBytesMax = 64u << 10;
-constexpr size_t kRequestsAtOnce = http_client::kConnectionsMax;
 constexpr uint64_t kRequestBytesMax = 4u << 20;  // several connections are faster than one
 constexpr uint64_t kAheadBytesMin = 64u << 10, kAheadBytesMax = 16u << 20;
 
@@ -118,8 +117,9 @@ std::vector<Fetcher::Wanted> Fetcher::plan(std::span<const Read* const> missed) 
     std::ranges::sort(all, {},
                       [](const Wanted& each) { return std::pair(id_of(each.object), each.begin); });
     std::vector<Wanted> joined;
+    const size_t at_once = http_client::connections_max();
     for (uint64_t gap = kGapBytesMin;
-         joined.empty() || (joined.size() > kRequestsAtOnce && gap <= kGapBytesMax); gap *= 2) {
+         joined.empty() || (joined.size() > at_once && gap <= kGapBytesMax); gap *= 2) {
         joined.clear();
         for (const Wanted& each : all) {
             if (joined.empty() || id_of(joined.back().object) != id_of(each.object) ||

@@ -3,6 +3,7 @@
 // Thread-safe: no shared state.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -17,9 +18,12 @@ struct Machine {
 // Reads some small files at each call, because limits can change.
 Machine usable_machine();
 
-inline constexpr uint32_t kCachedFilesMax = 256;
-// For each cache of open files: at most a quarter of the descriptors of the process.
-uint32_t cached_files_max();
+// How many files and sockets the process can have open.
+uint64_t descriptors_max();
+// For each cache of open files: at most a quarter of these.
+inline uint32_t cached_files_max() {
+    return static_cast<uint32_t>(std::min<uint64_t>(256, descriptors_max() / 4));
+}
 // Whether a cache may keep a descriptor that was just opened. It has the lowest free number, which
 // tells whether the process uses half of its descriptors.
 bool has_spare_descriptors(int opened);

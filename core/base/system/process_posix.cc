@@ -60,11 +60,6 @@ size_t stack_bytes() {
     return known = (bytes + page_bytes() - 1) / page_bytes() * page_bytes();
 }
 
-rlim_t descriptors_max() {
-    rlimit files = {};
-    return ::getrlimit(RLIMIT_NOFILE, &files) == 0 ? files.rlim_cur : RLIM_INFINITY;
-}
-
 extern "C" void* grape_thread_main(void* argument) {
     const std::unique_ptr<ThreadStart> start(static_cast<ThreadStart*>(argument));
 #if defined(__APPLE__)
@@ -174,12 +169,13 @@ void* find_function(void* library, const char* name) {
     return ::dlsym(library, name);
 }
 
-uint32_t cached_files_max() {
-    return static_cast<uint32_t>(std::min<rlim_t>(kCachedFilesMax, descriptors_max() / 4));
+uint64_t descriptors_max() {
+    rlimit files = {};
+    return ::getrlimit(RLIMIT_NOFILE, &files) == 0 ? files.rlim_cur : RLIM_INFINITY;
 }
 
 bool has_spare_descriptors(int opened) {
-    return static_cast<rlim_t>(opened) < descriptors_max() / 2;
+    return static_cast<uint64_t>(opened) < descriptors_max() / 2;
 }
 
 Machine usable_machine() {

@@ -116,8 +116,8 @@ std::optional<uint64_t> resident_bytes() {
     return std::min(used.WorkingSetSize, used.PagefileUsage);
 }
 
-uint32_t cached_files_max() {
-    return kCachedFilesMax;
+uint64_t descriptors_max() {
+    return UINT64_MAX;
 }
 
 bool has_spare_descriptors(int) {
