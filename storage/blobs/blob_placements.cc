@@ -13,6 +13,13 @@ using base::MutableBytes;
 using base::Result;
 using base::Status;
 
+// The content of files is laid out for the lines of the CPU's cache.
+std::shared_ptr<uint8_t[]> allocate_pages(size_t size) {
+    constexpr size_t kLine = 64;
+    const std::shared_ptr<uint8_t[]> all(new uint8_t[size + kLine]);
+    return {all, all.get() + (kLine - reinterpret_cast<uintptr_t>(all.get()) % kLine)};
+}
+
 class PinnedBlob final : public Blob {
   public:
     PinnedBlob(std::shared_ptr<BlobDirectory> directory, const BlobFile& file, MemoryBlock memory)
@@ -106,7 +113,7 @@ Result<BlockCache::Block> ColdBlob::read_block(const BlockCache::Key& key) const
     }
     const AnyFile from = far ? AnyFile(*far) : AnyFile(**descriptor);
     const auto size = static_cast<size_t>(key.pages) * kBlobPageBytes;
-    const std::shared_ptr<uint8_t[]> pages(new uint8_t[size]);
+    const std::shared_ptr<uint8_t[]> pages = allocate_pages(size);
     const base::Clock& clock = base::Clock::system();
     const bool is_timed = waits_.wants_time_of(key.first);
     const uint64_t start_us = is_timed ? clock.monotonic_us() : 0;

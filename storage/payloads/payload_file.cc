@@ -114,8 +114,10 @@ void PayloadFile::announce_block(uint32_t row, uint64_t bytes_max) const {
     GRAPE_DCHECK(row >= bounds_.first_row);
     const auto after = std::ranges::upper_bound(fences_, row, {}, &Fence::row);
     const uint32_t first = static_cast<uint32_t>(after - fences_.begin() - 1) * kBlockEntries;
-    blob_->announce(entries_at_ + uint64_t{first} * kEntryBytes,
-                    uint64_t{std::min(kBlockEntries, count_ - first)} * kEntryBytes);
+    const uint64_t at = entries_at_ + uint64_t{first} * kEntryBytes,
+                   bytes = uint64_t{std::min(kBlockEntries, count_ - first)} * kEntryBytes;
+    if (!blob_->will_fetch(at, bytes)) return;  // announce_record() needs no round of its own
+    blob_->announce(at, bytes);
     const uint32_t begin = after[-1].begin,
                    end = after == fences_.end() ? entries_at_ : after->begin;
     if (begin < end && end <= entries_at_ && end - begin <= bytes_max)

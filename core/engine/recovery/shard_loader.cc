@@ -1,6 +1,7 @@
 #include "core/engine/recovery/shard_loader.h"
 
 #include <algorithm>
+#include <cmath>
 #include <unordered_map>
 
 #include "core/base/limits.h"
@@ -423,7 +424,7 @@ Result<std::shared_ptr<const snapshot::ShardState>> load_somehow(
 
 // Names most of what loading reads, so that far files need few rounds of requests.
 void announce_files(const storage::BlobStore& blobs, const ShardInputs& inputs) {
-    constexpr uint64_t kEdgeBytes = 16u << 10;
+    constexpr uint64_t kEdgeBytes = 16u << 10, kShare = 16;
     for (const auto& [key, record] : inputs.segments) {
         const storage::IndexKind kind = storage::index_kind(key.index);
         const uint64_t rows_bytes = uint64_t{record.count} * sizeof(uint32_t);
@@ -433,6 +434,9 @@ void announce_files(const storage::BlobStore& blobs, const ShardInputs& inputs) 
         if (kind == storage::IndexKind::vectors) front = rows_bytes;
         if (kind == storage::IndexKind::payloads) front = storage::payloads::kDictionaryBytesMax;
         if (kind == storage::IndexKind::graph) back += length / 1024;  // its directory
+        // There are about 4 sqrt(n) centres, and each takes less than three entries.
+        if (kind == storage::IndexKind::graph && record.role == storage::IndexRole::partitions)
+            back += length / std::max(static_cast<uint64_t>(std::sqrt(record.count)) / 12, kShare);
         blobs.announce(record.blob, record.offset, std::min(front, length),
                        kind == storage::IndexKind::graph);
         blobs.announce(record.blob, record.offset + length - std::min(back, length), back, false);

@@ -17,7 +17,7 @@ inline constexpr uint32_t kCentreBits = 2;
 // is one stretch of bytes, so that a search can take any selection of them. `blocks` make the cell
 // a *partition*: a CodeList with its own centre, whose codes are finer and faster to scan as a
 // whole. The values are stored.
-enum class Layout : uint8_t { packed = 0, blocks = 1 };
+enum class Layout : uint8_t { packed = 0, blocks = 2 };
 
 struct Centres {
     std::vector<float> values;                 // of all partitions, one after the other

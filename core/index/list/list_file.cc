@@ -13,6 +13,7 @@ using base::Status;
 
 constexpr uint32_t kListMagic = 0x31534C47;                  // "GLS1"
 constexpr uint32_t kOldMagics[] = {0x314E5447, 0x31545047};  // "GTN1" and "GPT1"
+constexpr Layout kOldBlocks{1};
 constexpr size_t kListFooterBytes = 64, kCellBytes = 8, kGroupBytes = 16, kGroupAlignment = 64;
 
 constexpr uint64_t align_group(uint64_t offset) {
@@ -64,6 +65,13 @@ std::optional<ReachCurve> ReachCurve::decode(std::string_view bytes) {
     // A curve without a unit has plain ranks, and so does one with a huge unit.
     out.unit = in.done() ? 1e6F : read_float(in);
     return in.done() && std::isfinite(out.unit) && out.unit > 0 ? std::optional(out) : std::nullopt;
+}
+
+// An opening needs all centres of partitions, so they are next to the directory.
+Status ListWriter::begin_group(base::Bytes centres) {
+    if (layout_ == Layout::packed) return out_.append(centres);
+    centres_ += base::as_text(centres);
+    return {};
 }
 
 Status ListWriter::add_cell(const float* centre, std::span<const uint8_t* const> entries) {
@@ -119,6 +127,8 @@ Status ListWriter::finish(uint32_t vector_id, ListFacts facts, const field::RowB
     append_float(footer, facts.crowding != 0 ? facts.crowding : crowding_of(counts_));
     footer.resize(kListFooterBytes);
     GRAPE_TRY(out_.append(base::as_bytes(rows_)));
+    if (layout_ != Layout::packed) GRAPE_TRY(out_.align(kGroupAlignment));
+    GRAPE_TRY(out_.append(base::as_bytes(centres_)));
     return out_.append(base::as_bytes(cells_ + groups_ + footer));
 }
 
@@ -144,6 +154,8 @@ Result<std::shared_ptr<ListFile>> ListFile::open(std::shared_ptr<storage::Blob> 
     out->facts_ = {in.le<uint32_t>(),     in.le<uint64_t>(), static_cast<Layout>(in.le<uint8_t>()),
                    in.le<uint8_t>() != 0, in.le<uint16_t>(), in.le<uint32_t>(),
                    in.le<uint32_t>(),     read_float(in)};
+    if (out->facts_.layout == kOldBlocks)
+        return Status::make_unsupported("the partitions have an older layout");
     if (out->facts_.layout > Layout::blocks || (out->is_packed() && out->is_multi()))
         return out->damaged("the layout is unknown");
     GRAPE_TRY(out->read_directory(size - kListFooterBytes, groups, cells));
@@ -160,9 +172,10 @@ Status ListFile::read_directory(uint64_t end, uint32_t groups, uint32_t cells) {
     const std::string_view text = base::as_text(base::Bytes(held.data, static_cast<size_t>(bytes)));
     base::ByteReader of_cells(text.substr(0, static_cast<size_t>(cell_bytes))),
         of_groups(text.substr(static_cast<size_t>(cell_bytes)));
-    uint64_t entries = 0;
+    uint64_t entries = 0, centre_bytes = 0;
+    uint64_t& centres_at = is_packed() ? rows_at_ : centre_bytes;
     for (uint32_t number = 0; number < groups && rows_at_ <= end; ++number) {
-        Group group{rows_at_,
+        Group group{centres_at,
                     0,
                     static_cast<uint32_t>(cells_.size()),
                     of_groups.le<uint32_t>(),
@@ -170,7 +183,7 @@ Status ListFile::read_directory(uint64_t end, uint32_t groups, uint32_t cells) {
                     {0, read_float(of_groups), read_float(of_groups), read_float(of_groups)}};
         if (group.cells > cells - group.first_cell || !group.header.is_sound())
             return damaged("a group is malformed");
-        rows_at_ = group.entries_at =
+        centres_at = group.entries_at =
             group.at + ListLayout{space_.dim(), kCentreBits}.list_bytes(group.cells);
         for (uint32_t i = 0; i < group.cells; ++i) {
             const uint64_t size = of_cells.le<uint32_t>();
@@ -185,9 +198,17 @@ Status ListFile::read_directory(uint64_t end, uint32_t groups, uint32_t cells) {
         rows_at_ = align_group(rows_at_);
         groups_.push_back(group);
     }
-    const bool fits = cells_.size() == cells && groups_.size() == groups && rows() != 0 &&
-                      rows() <= entries && rows_at_ + 4 * uint64_t{rows()} == end - bytes;
-    return fits ? Status() : damaged("the groups do not fill it");
+    if (cells_.size() != cells || groups_.size() != groups || rows() == 0 || rows() > entries)
+        return damaged("the groups do not fill it");
+    uint64_t rows_end = rows_at_ + 4 * uint64_t{rows()};
+    if (!is_packed()) {
+        rows_end = align_group(rows_end);
+        for (Group& group : groups_) {
+            group.at += rows_end;
+            group.entries_at += rows_end;
+        }
+    }
+    return rows_end + centre_bytes == end - bytes ? Status() : damaged("the groups do not fill it");
 }
 
 // The groups must name all partitions in their order.
@@ -249,22 +270,27 @@ void ListFile::announce_entries(const Group& group, uint32_t first, uint32_t end
 }
 
 Result<CodeList> ListFile::read(uint32_t partition, Held& held) const {
-    const uint64_t bytes = layout().list_bytes(size_of(partition));
-    GRAPE_TRY(hold({offsets_[partition], bytes}, held));
+    GRAPE_TRY(hold(partition, held));
+    return parse(partition, held);
+}
+
+Status ListFile::hold(uint32_t partition, Held& held) const {
+    return hold({offsets_[partition], bytes_of(partition)}, held);
+}
+
+Result<CodeList> ListFile::parse(uint32_t partition, const Held& held) const {
     const std::optional<CodeList> list =
-        CodeList::parse(layout(), {held.data, static_cast<size_t>(bytes)});
+        CodeList::parse(layout(), {held.data, bytes_of(partition)});
     if (!list || list->count() != size_of(partition)) return damaged("a partition is malformed");
     return *list;
 }
 
 void ListFile::announce(uint32_t partition) const {
-    blob_->announce(offsets_[partition], layout().list_bytes(size_of(partition)));
+    blob_->announce(offsets_[partition], bytes_of(partition));
 }
 
-base::Bytes ListFile::bytes_of(uint32_t partition) const {
-    const auto size = static_cast<size_t>(layout().list_bytes(size_of(partition)));
-    const uint8_t* const data = blob_->peek(offsets_[partition], size);
-    return {data, data != nullptr ? size : 0};
+size_t ListFile::bytes_of(uint32_t partition) const {
+    return static_cast<size_t>(layout().list_bytes(size_of(partition)));
 }
 
 Result<Centres> ListFile::read_all_centres() const {

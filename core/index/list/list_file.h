@@ -63,7 +63,7 @@ class ListWriter {
         : out_(out), space_(space), layout_(layout) {}
 
     // `centres` is one of Centres::groups. Each of its members then needs a call of add_cell().
-    base::Status begin_group(base::Bytes centres) { return out_.append(centres); }
+    base::Status begin_group(base::Bytes centres);
     // Packed entries must stay valid until the end of their group.
     base::Status add_cell(const float* centre, std::span<const uint8_t* const> entries);
     base::Status end_group();
@@ -74,7 +74,7 @@ class ListWriter {
     storage::BlobWriter& out_;
     const Space& space_;
     const Layout layout_;
-    std::string rows_, cells_, groups_;
+    std::string rows_, centres_, cells_, groups_;
     std::vector<uint32_t> counts_;  // by cell
     size_t ended_cells_ = 0;
     std::vector<const uint8_t*> waiting_;  // the packed entries of the group
@@ -90,7 +90,7 @@ class ListFile {
         float radius = 0;
     };
     struct Group {
-        uint64_t at = 0, entries_at = 0;
+        uint64_t at = 0, entries_at = 0;  // its centres; only packed entries follow them
         uint32_t first_cell = 0, cells = 0, first_entry = 0;
         CodeList::Header header;  // of its packed entries
     };
@@ -146,12 +146,14 @@ class ListFile {
     bool has_endless_radius() const { return has_endless_radius_; }
     std::span<const CodeList> centres() const { return centres_; }  // by group
     base::Result<CodeList> read(uint32_t partition, Held& held) const;
+    // The two steps of read(). The first does not touch the bytes if they are in memory.
+    base::Status hold(uint32_t partition, Held& held) const;
+    base::Result<CodeList> parse(uint32_t partition, const Held& held) const;
     void announce(uint32_t partition) const;
     bool will_fetch(uint32_t partition) const {
-        return blob_->will_fetch(offsets_[partition], layout().list_bytes(size_of(partition)));
+        return blob_->will_fetch(offsets_[partition], bytes_of(partition));
     }
-    // Empty unless they are in memory. Only for prefetching.
-    base::Bytes bytes_of(uint32_t partition) const;
+    size_t bytes_of(uint32_t partition) const;
     base::Result<Centres> read_all_centres() const;
     // The size of the cell of an average vector, divided by that of an average cell.
     float crowding() const;

@@ -110,11 +110,15 @@ void PartitionWalk::read_ahead(std::span<const Near> round, std::span<const floa
 
 Status PartitionWalk::scan_round(std::span<const Near> round) {
     for (const Near& each : index_.is_cold() ? round : round.first(0)) index_.announce(each.second);
+    ListFile::Held held, next;
+    GRAPE_TRY(index_.hold(round.front().second, next));
     for (const Near& each : round) {
-        if (&each != &round.back())
-            candidates_.scanner().expect(index_.bytes_of((&each)[1].second));
-        ListFile::Held held;
-        GRAPE_ASSIGN(const CodeList list, index_.read(each.second, held));
+        std::swap(held, next);
+        if (&each != &round.back()) {
+            GRAPE_TRY(index_.hold((&each)[1].second, next));
+            candidates_.scanner().expect({next.data, index_.bytes_of((&each)[1].second)});
+        }
+        GRAPE_ASSIGN(const CodeList list, index_.parse(each.second, held));
         GRAPE_TRY(scan(list, each.second));
     }
     return candidates_.improve();
