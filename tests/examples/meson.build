@@ -10,4 +10,8 @@ if get_option('python')
     env: {'GRAPE_PACKAGE': package_parent / 'grapedb'},
     depends: [package_lib, package_module, package_files],
     suite: ['integration', 'slow', 'extra', 'model'], timeout: 120)
+  if get_option('server') and libraft.found()
+    test('tutorial', from_path, args: ['pytest', files('tutorial_test.py')], kwargs: with_package,
+      suite: ['server', 'slow', 'extra', 'model'], timeout: 300)
+  endif
 endif

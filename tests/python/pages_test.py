@@ -33,6 +33,7 @@ NOT_HERE = {
     "docs/requests.md": ("json", "tests/unit/core/request/decode/requests_page_test.cc"),
     "docs/server.md": ("sh python json", "operations_test.py and client_test.py in tests/server; JSON is not tested"),
     "docs/transactions.md": ("cpp", "tests/examples/readme_test.py"),
+    "docs/tutorial.md": ("sh python", "tests/examples/tutorial_test.py"),
     "docs/url.md": ("python c", "tests/server/url_test.py opens such URLs, also with a transport"),
 }
 PROGRAMS = {

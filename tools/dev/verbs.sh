@@ -86,6 +86,7 @@ usage: ./dev COMMAND [OPTION...]
   bench server [--server PROGRAM]
                        measure what the server adds to a search, its memory, and uploads
   bench streaming      compare the server with pgvector in vectordb-bench; needs micromamba
+  docs                 build the manual as a site with a search, in build/docs/site
   wheel                build the Python package for distribution, in build/wheel
   packages [NAME...]   build all packages for distribution, in build/packages, and test them, or
                        only some of: tarball, debian, python, node, java, rust, go, source
