@@ -1,4 +1,4 @@
-# The commands check-release, simulate and systems. Sourced by ./dev.
+# The commands check-release, workflow, simulate and systems. Sourced by ./dev.
 # shellcheck shell=bash
 
 SYSTEMS=(debian-12-root debian-12-user debian-13-root debian-13-user)
@@ -19,6 +19,7 @@ upgrades/faults   ./dev cluster-faults
 clients           ./dev clients
 moves             ./dev moves
 deployments       ./dev deployments
+workflow          ./dev workflow
 openapi/server    ./dev openapi
 openapi/cluster   ./dev openapi --cluster
 cross/arm64       ./dev cross arm64 --all
@@ -32,6 +33,13 @@ END
 verb_check-release() {
     need_packages git python3
     python3 -B tools/dev/check_release.py --records "$CACHE/check-release" "$@" <<<"$(release_parts)"
+}
+
+verb_workflow() {
+    need_packages shellcheck
+    from_conda actionlint linux-64 actionlint=1.7.12
+    "$KITS/actionlint/bin/actionlint" .github/workflows/*.yml
+    say "actionlint finds no problem"
 }
 
 # verb_simulate [SEEDS]: the first seed is random, and the simulator prints it.

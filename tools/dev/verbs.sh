@@ -90,6 +90,7 @@ usage: ./dev COMMAND [OPTION...]
   wheel                build the Python package for distribution, in build/wheel
   packages [NAME...]   build all packages for distribution, in build/packages, and test them, or
                        only some of: tarball, debian, python, node, java, rust, go, source
+  workflow             check the workflow for GitHub with actionlint; needs micromamba
   lint                 check layers, includes, sizes, forbidden calls, formatting, commit subjects;
                        run clang-tidy, ruff, mypy, shellcheck and eslint
     --only CHECK         run one of these checks
