@@ -62,7 +62,7 @@ pip_with_server() {
 }
 
 pip-server_from_git() {
-    with_package "$(block /test/docs/server.md '' | tr -d '\\\n' |
+    with_package "$(sed -n '/^sudo apt-get install pkg-config/,/[^\\]$/p' /test/docs/server.md | tr -d '\\\n' |
         sed 's/^sudo apt-get install //; s/libboost-dev/libboost1.81-dev/')" pip_with_server
 }
 

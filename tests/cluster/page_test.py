@@ -12,7 +12,7 @@ from server_support import ROOT, Server, program, wait_until
 with open(os.path.join(ROOT, "docs", "cluster.md"), encoding="utf-8") as page:
     BLOCKS = re.findall(r"^```\w*\n(.*?)^```", page.read(), re.M | re.S)
 # example_test.py runs the first one, and deployments_test.py has the options of Qdrant.
-_, MAKE_KEYS, BOOTSTRAP, STATUS, _, BY_RANGE, BY_CENTROID, SPLIT, JOIN, REMOVE, MOVE, BACK_UP, RESTORE = BLOCKS
+_, MAKE_KEYS, BOOTSTRAP, STATUS, _, CREATE, BY_RANGE, BY_CENTROID, SPLIT, JOIN, REMOVE, MOVE, BACK_UP, RESTORE = BLOCKS
 
 
 class PageCluster(Cluster):
@@ -51,7 +51,7 @@ def the_commands_of_the_page_work(folder):
     cluster = PageCluster(folder)
     cluster.run(MAKE_KEYS)
     with cluster:
-        cluster.create("words", shard_number=3)
+        assert '"result":true' in cluster.run(CREATE)
         points = [{"id": i, "vector": [i, 1]} for i in range(3000)]
         assert cluster[1].send("PUT", "/collections/words/points", {"points": points}).result
         command, _, table = cluster.with_addresses(STATUS).removeprefix("$ ").partition("\n")

@@ -116,8 +116,8 @@ def invalid_settings_are_explained(folder):
 
 
 def the_documentation_lists_all_settings(folder):
-    with open(os.path.join(ROOT, "docs", "server.md"), encoding="utf-8") as file:
-        assert run("--print-config") in file.read(), "copy the output of --print-config to docs/server.md"
+    with open(os.path.join(ROOT, "docs", "server-reference.md"), encoding="utf-8") as file:
+        assert run("--print-config") in file.read(), "copy the output of --print-config to docs/server-reference.md"
     assert not os.listdir(folder)
 
 

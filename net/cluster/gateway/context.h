@@ -14,7 +14,7 @@ namespace grape::net::cluster::gateway {
 // How long a request waits for a group, unless it has its own timeout.
 inline constexpr uint64_t kUnavailableMs = 15'000;
 
-// What a client has asked for (docs/cluster.md#consistency).
+// What a client has asked for (docs/cluster-reference.md#consistency).
 struct Consistency {
     Level write = Level::quorum, read = Level::linearizable;
     // The last index of each group that the client has seen. Requests add to it.
