@@ -1,5 +1,5 @@
 project('grape', 'cpp', 'c',
-  version: '0.4.0',
+  version: '0.5.0',
   license: 'Apache-2.0',
   meson_version: '>=1.0.1',
   default_options: ['cpp_std=c++20', 'c_std=c99', 'buildtype=release', 'warning_level=2', 'b_ndebug=false',

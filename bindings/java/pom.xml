@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.github.grapedb</groupId>
   <artifactId>grape</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <name>Grape</name>
   <description>A vector database that runs inside your program</description>
   <licenses>

@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.github.grapedb</groupId>
   <artifactId>grape-langchain4j</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <name>Grape for LangChain4j</name>
   <description>An embedding store for LangChain4j that runs inside your program</description>
   <licenses>

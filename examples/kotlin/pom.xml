@@ -20,7 +20,7 @@
     <dependency>
       <groupId>io.github.grapedb</groupId>
       <artifactId>grape</artifactId>
-      <version>0.4.0</version>
+      <version>0.5.0</version>
     </dependency>
     <dependency>
       <groupId>org.jetbrains.kotlin</groupId>

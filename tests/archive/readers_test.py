@@ -43,6 +43,13 @@ def test_a_search_fetches_only_what_it_needs(published):
 
 
 @pytest.mark.extra
+def test_the_centres_arrive_with_the_directory_of_their_file(published):
+    with web_server("archive") as web, grapedb.open(web.address) as db:
+        assert db.collection("c").count() == 60_000
+        assert 0 < sum(request.path.endswith(".graph") for request in web.requests) <= 2  # its start and its end
+
+
+@pytest.mark.extra
 def test_an_outage_fails_requests_and_then_passes(published):
     """Cuts the connection after each number of requests, from the opening to the reply."""
     query = vectors(1, DIM, 1)[0]

@@ -2,7 +2,8 @@
 """Tests that the directories of clusters of earlier versions still work.
 
 old_clusters/ has an archive for each version, which never changes. It contains three killed nodes, one of which lags,
-and requests with the results that this version gave. To add the version of SERVER:
+and requests with the results that this version gave. Since 0.5, it also has the continuous backup of such a cluster.
+To add the version of SERVER:
 
     GRAPE_SERVER=PROGRAM old_clusters_test.py --add 0.5
 """
@@ -10,12 +11,14 @@ and requests with the results that this version gave. To add the version of SERV
 import json
 import pathlib
 import shutil
+import subprocess
 import sys
 import tarfile
 import tempfile
 
 from cluster_support import Cluster
-from server_support import wait_until
+from programs import built
+from server_support import Server, wait_until
 
 ARCHIVES = pathlib.Path(__file__).resolve().with_name("old_clusters")
 DENSE = {"size": 2, "distance": "Dot"}
@@ -30,9 +33,9 @@ READS = [("scroll", {"limit": 1000, "with_vector": True}),
          ("query", {"query": [1, 0], "limit": 5, "filter": {"must": {"key": "text", "match": {"text": "3"}}}})]
 
 
-def cluster_of(version, folder):
+def cluster_of(version, folder, **settings):
     """The address of a node cannot change, so each version has a fixed network."""
-    cluster = Cluster(folder)
+    cluster = Cluster(folder, **settings)
     cluster.network = "127.255." + version.partition(".")[2]
     return cluster
 
@@ -46,6 +49,22 @@ def read(node, name):
     replies = [node.send("POST", f"/collections/{name}_alias/points/{route}", body) for route, body in READS]
     return [[[point.get(member) for member in ("id", "score", "payload", "vector")] for point in each.result["points"]]
             for each in replies]
+
+
+def is_restored(backup, answers):
+    with tempfile.TemporaryDirectory() as folder:
+        if subprocess.run([built("GRAPE_PROGRAM"), "restore", backup, f"{folder}/db"], check=False).returncode != 0:
+            return False
+        with Server(folder) as server:
+            aliases = server.send("GET", "/aliases").result["aliases"]
+            return len(aliases) == len(answers) and all(read(server, name) == answers[name][1] for name in answers)
+
+
+def old_backups_of_clusters_are_restored(folder):
+    for archive in ARCHIVES.glob("*.tar.xz"):
+        shutil.unpack_archive(archive, pathlib.Path(folder, archive.name))
+    backups = list(pathlib.Path(folder).glob("*/backup"))
+    assert backups and all(is_restored(each, json.loads(each.with_name("answers.json").read_text())) for each in backups)
 
 
 def old_clusters_give_the_same_answers_and_accept_writes(folder):
@@ -111,12 +130,17 @@ def without_machine(member):
 
 def add_archive(version, work):
     with cluster_of(version, work) as cluster:
-        answers = fill(cluster, OF_ALL_VERSIONS | ({} if version == "0.3" else SINCE_0_4))
+        answers = fill(cluster, OF_ALL_VERSIONS | SINCE_0_4)
         cluster.kill(1)
         cluster.kill(2)
+    # These nodes are not kept, because they know the address of the backup.
+    with cluster_of(version, work / "other", storage__archive=f"{work}/backup") as cluster:
+        assert fill(cluster, OF_ALL_VERSIONS | SINCE_0_4) == answers
+        cluster.start(3)
+        wait_until(lambda: is_restored(work / "backup", answers), 90)
     (work / "answers.json").write_text(json.dumps(answers))
     with tarfile.open(ARCHIVES / f"{version}.tar.xz", "x:xz", preset=9) as archive:
-        for part in ("answers.json", "node1/db", "node2/db", "node3/db"):
+        for part in ("answers.json", "node1/db", "node2/db", "node3/db", "backup"):
             archive.add(work / part, part, filter=without_machine)
 
 

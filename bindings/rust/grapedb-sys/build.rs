@@ -71,7 +71,7 @@ fn choose(target: &Target) -> Result<String, String> {
 /// In a cross build, the crate `pkg-config` finds nothing unless the user has set it up for that.
 fn installed(target: &Target) -> Result<String, String> {
     let mut config = pkg_config::Config::new();
-    config.atleast_version("0.4");
+    config.atleast_version("0.5");
     let found = config.cargo_metadata(false).probe("grape").map_err(|error| error.to_string())?;
     let libdir = pkg_config::get_variable("grape", "libdir").ok().filter(|path| !path.is_empty());
     let folders: Vec<_> = found.link_paths.into_iter().chain(libdir.map(Into::into)).collect();

@@ -80,7 +80,7 @@ function checkModel(model: string): Failed | undefined {
 const numberOf = (db: Handle) => db as unknown as number;
 
 export const native: Native = {
-  version: '0.4.0',
+  version: '0.5.0',
   setup(given) {
     events = given;
   },

@@ -143,14 +143,14 @@ extern "C" {
  * The version of this header. Later versions only add to the interface: a program works with the
  * library that it was compiled for, and with all later ones. */
 #define GRAPE_VERSION_MAJOR 0
-#define GRAPE_VERSION_MINOR 4
+#define GRAPE_VERSION_MINOR 5
 #define GRAPE_VERSION_PATCH 0
-#define GRAPE_VERSION_STRING "0.4.0"
+#define GRAPE_VERSION_STRING "0.5.0"
 
 /* The interface version that a program was compiled for: major << 16 | minor. */
 #define GRAPE_API_VERSION (GRAPE_VERSION_MAJOR << 16 | GRAPE_VERSION_MINOR)
 
-/** Returns the version of the loaded library, for example "0.4.0". */
+/** Returns the version of the loaded library, for example "0.5.0". */
 GRAPE_API const char* grape_version(void) GRAPE_NOEXCEPT;
 
 /** Returns the GRAPE_API_VERSION of the loaded library. If it is less than that of the header, the

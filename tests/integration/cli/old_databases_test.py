@@ -3,7 +3,7 @@
 
 old_databases/ has archives for each version, which never change. Each contains the same database twice,
 `closed` and `killed`, and requests with the results that this version gave. Since 0.3, a second archive has
-an encrypted database. To add the current version:
+an encrypted database. Since 0.5, both also have the continuous backup of `closed`. To add the current version:
 
     GRAPE_PROGRAM=PROGRAM old_databases_test.py --add 0.5
 """
@@ -63,7 +63,11 @@ def old_databases_give_the_same_answers_and_accept_writes(folder):
         shutil.unpack_archive(archive, version)
         requests, results = json.loads((version / "answers.json").read_text())
         correct_counts_of_uuids(results)
-        for state in STATES:
+        if has_backup := (version / "backup").exists():
+            grape(version, "archive", "verify", "backup")
+            (version / "restored").mkdir()
+            grape(version, "restore", "backup", "restored/db")
+        for state in (*STATES, *["restored"] * has_backup):
             for each, old, new in zip(requests, results, request(version / state, *requests), strict=True):
                 expect_same(old, new, f"{archive.name}, {state}, {each!s:.200}: result")
             grape(version / state, "verify", "db")
@@ -116,20 +120,39 @@ def add_newer_kinds(directory):
             *({"query_points": {**name, "query": 9, "using": each, "limit": 5}} for each in types)]
 
 
+def add_kinds_of_0_5(directory, count):
+    """Creates a collection with what version 0.5 has added. With enough points, it has partitions and payload files."""
+    name = {"collection_name": "newest"}
+    vectors = {"signed": {"size": 48, "distance": "Dot", "datatype": "int8"},
+               "bits": {"size": 2, "distance": "Hamming", "datatype": "uint8"}}
+    points = [{"id": i, "payload": {"n": i % 50, "text": "a long and repeated text " * 4},
+               "vector": {"signed": [(i % 61 * k) % 61 - 30 + (k == i % 47) for k in range(48)]}
+               | ({"bits": [i, 255 - i]} if i < 99 else {})} for i in range(count)]
+    request(directory, {"create_collection": {**name, "vectors": vectors, "vector_index": "partitions"}},
+            {"upsert_points": {**name, "points": points}},
+            {"create_field_index": {**name, "field_name": "n", "field_schema": "integer"}}, {"optimize": name})
+    return [{"get_collection": name}, {"scroll_points": {**name, "limit": 10, "with_vector": True}},
+            {"count_points": {**name, "filter": "n >= 40"}},
+            *({"query_points": {**name, "query": 9, "using": each, "limit": 5, "params": {"exact": True}}}
+              for each in vectors)]
+
+
 def add_archive(path, work, many_points):
     use_key_of(path)
     closed, killed = (work / state for state in STATES)
     killed.mkdir()
     sample_database.create(killed, many_points)
     sample_database.change(killed)
-    newer_reads = add_newer_kinds(killed)
+    newer_reads = add_newer_kinds(killed) + add_kinds_of_0_5(killed, many_points * 17 // 10)
     # Only commits with at least 64 KiB of vectors use the vector log.
     large = {"upsert_points": {"collection_name": "many", "points": [
         {"id": 20_000 + number, "vector": [1] * sample_database.GRAPH_DIM} for number in range(1100)]}}
     kill_after(killed, [upsert(320, 330), large,
                         {"delete_points": {"collection_name": "all", "points": [12]}}])
     shutil.copytree(killed / "db", closed / "db", ignore=shutil.ignore_patterns("socket"))
+    os.environ["GRAPE_ARCHIVE"] = "../backup"
     request(closed, {"flush": {}})
+    del os.environ["GRAPE_ARCHIVE"]
 
     reads = [{"get_collection": {"collection_name": "all"}}, {"get_collection": {"collection_name": "many"}},
              {"count_points": {"collection_name": "many"}}, *sample_database.searches(),
@@ -140,7 +163,7 @@ def add_archive(path, work, many_points):
     results = [lasting_part(result) for result in request(work, *requests)]
     (work / "answers.json").write_text(json.dumps([requests, results]))
     with tarfile.open(path, "x:xz", preset=9) as archive:
-        for part in ("answers.json", "closed/db", "killed/db"):
+        for part in ("answers.json", "closed/db", "killed/db", "backup"):
             archive.add(work / part, part, filter=anonymous)
 
 

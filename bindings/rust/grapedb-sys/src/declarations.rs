@@ -3,7 +3,7 @@
 use std::ffi::{c_char, c_void};
 
 pub type grape_status = i32;
-pub const GRAPE_API_VERSION: u32 = 4;
+pub const GRAPE_API_VERSION: u32 = 5;
 pub const GRAPE_OK: grape_status = 0;
 pub const GRAPE_E_INVALID: grape_status = -1;
 pub const GRAPE_E_NOT_FOUND: grape_status = -2;

@@ -28,7 +28,7 @@ impl Machine {
         write(folder.join("python"), "#!/bin/sh\necho install: \"$@\"\n").unwrap();
         std::fs::set_permissions(folder.join("python"), PermissionsExt::from_mode(0o755)).unwrap();
         let libs = format!("Libs: -L{} -lgrape", folder.display());
-        let description = format!("Name: grape\nDescription: a test\nVersion: 0.4.1\n{libs}\n");
+        let description = format!("Name: grape\nDescription: a test\nVersion: 0.5.1\n{libs}\n");
         write(folder.join("grape.pc"), description).unwrap();
         let machine = Self(folder);
         machine.install(X86_64, "libc.so.6");
@@ -72,7 +72,7 @@ impl Drop for Machine {
 }
 
 fn an_installed_library_is_named_unless_it_was_chosen(machine: &Machine) {
-    let origin = format!("installed in {}, version 0.4.1", machine.folder());
+    let origin = format!("installed in {}, version 0.5.1", machine.folder());
     let output =
         machine.expect(&[], true, &format!("warning=Grape's C library is the one {origin}"));
     assert!(output.contains("cargo:rustc-link-lib=grape\n"));
