@@ -237,6 +237,12 @@ Result<std::vector<ClusterArchive::Collection>> ClusterArchive::collections(cons
             continue;
         GRAPE_ASSIGN(out.emplace_back(),
                      find_collection({list->wall_ms, {{name, record}}}, name, key));
+        for (const Part& part : parts_.at(kListShard)) {
+            if (part.damage.ok()) continue;
+            out.back().warnings.push_back(
+                cat("'", name, "' may have other shards or settings, ",
+                    "because the list of collections may be outdated: ", part.damage.message()));
+        }
     }
     return out;
 }

@@ -349,3 +349,16 @@ def test_an_archive_that_begins_during_a_restore_is_missing_or_whole(folder, sto
     store.answer = lambda request: late.pop() if late else store.forward(request)
     assert restored(store.address) is None
     assert restored(store.address) == wanted
+
+
+def test_a_damaged_list_of_collections_is_named(folder):
+    archive, heads = folder + "/archive", []
+    for name in ("old", "new"):
+        with Cluster(folder, size=1, storage__archive=archive + "?interval=50ms") as cluster:
+            cluster[1].fill(name)
+            wait_for_archive(cluster[1], archive)
+        heads += set(Path(archive).glob("shards/0-*/GRAPE.head")) - set(heads)
+    heads[-1].write_bytes(b"damaged")
+    for number, options in enumerate([[], ["--collection", "old"]]):
+        report = json.loads(grape("restore", archive, f"db{number}", "--json", *options))
+        assert any("the list of collections may be outdated" in each for each in report["warnings"]), report
