@@ -161,6 +161,17 @@ def test_a_number_equals_itself_from_a_table_and_from_a_dictionary():
     assert points.count(grapedb.Field("x").isin(frame["x"])) == 1
 
 
+def test_the_types_of_pandas_give_the_payloads_of_arrow():
+    table = pa.table({"id": [1, 2], "vector": [[1.0, 0], [0, 1.0]], "x": pa.array([0.02, None], pa.float32()),
+                      "s": pa.array(["a", None], pa.string_view())})
+    frame = table.to_pandas(types_mapper=pd.ArrowDtype)
+    for kind in ("float32", "Float32", "float32[pyarrow]", "category"):
+        points, column = fresh(), pd.Series([0.02, None], dtype="float32").astype(kind)
+        points.upsert(frame.assign(x=column))
+        points.set_payloads(pd.DataFrame({"id": [1, 2], "y": column}), missing="keep")
+        assert [each[1] for each in stored(points)] == [{"x": 0.02, "y": 0.02, "s": "a"}, {"x": None, "s": None}], kind
+
+
 def test_a_time_equals_itself_from_a_table_and_from_a_dictionary():
     pick, points = random.Random(SEED), fresh()
     for unit, zone in itertools.product(["s", "ms", "us", "ns"], [None, "UTC", "Europe/Berlin"]):

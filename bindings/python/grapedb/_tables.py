@@ -131,7 +131,7 @@ def columns_of(part: Any, no_table: str = _NO_TABLE) -> tuple[Any, list[str], li
         if len(set(names)) != len(names):
             raise InvalidError("table: two columns have the same name")
         part = part.set_axis(names, axis=1)
-        firsts = {name: part[name].dropna().head(1).tolist() for name in names}
+        firsts = {name: [part[name].iloc[at] for at in np.flatnonzero(part[name].notna())[:1]] for name in names}
         return part, names, [name for name, first in firsts.items() if first and _is_dense(first[0])]
     stream = part.__arrow_c_stream__()
     columns = _native.arrow_columns(stream)
@@ -190,12 +190,20 @@ def slices(part: Any, source: Any, names: list[str]) -> Iterator[Any]:
             yield from (batch.select(names).slice(first, ROWS) for first in range(0, len(batch), ROWS))
 
 
+def _is_float32(kind: Any) -> bool:
+    """Also recognises the types of pandas that allow missing values, Arrow's types, and categories."""
+    if hasattr(kind, "categories"):
+        return _is_float32(kind.categories.dtype)
+    return bool(getattr(kind, "numpy_dtype", kind) == np.float32)
+
+
 def rows_of(table: Any) -> list[Any]:
     """Returns the rows of a table as dictionaries, or else the items of a list."""
     if package_of(table) == "pandas" and hasattr(table, "columns"):
         # float32 has fewer digits than the float that Python makes of it.
-        short = [name for name, kind in table.dtypes.items() if kind == np.float32]
-        table = table.astype(dict.fromkeys(short, str)).astype(dict.fromkeys(short, float))
+        short = [name for name, kind in table.dtypes.items() if _is_float32(kind)]
+        table = table.astype(dict.fromkeys(short, np.float32)).astype(dict.fromkeys(short, str))
+        table = table.astype(dict.fromkeys(short, float))
         rows = list(table.to_dict("records")) if len(table.columns) else [{}] * len(table)
         for name, kind in table.dtypes.items():
             if kind.kind == "O":

@@ -140,7 +140,8 @@ def _with_cache(models: Any, name: str, options: dict[str, Any]) -> dict[str, An
     if (options.get("cache_dir") is not None or options.get("specific_model_path")
             or os.environ.get("FASTEMBED_CACHE_PATH")):
         return options
-    with contextlib.suppress(OSError, RuntimeError):  # RuntimeError: there is no home
+    # RuntimeError: there is no home. AttributeError: a stand-in for fastembed has no list of models.
+    with contextlib.suppress(OSError, RuntimeError, AttributeError):
         cache, temporary = _cache_folder(), Path(tempfile.gettempdir(), "fastembed_cache")
         if not _folders_of(models, name, cache):
             if not os.access(next(each for each in (cache, *cache.parents) if each.exists()), os.W_OK):
