@@ -147,7 +147,7 @@ Health::Check Health::check_archive() const {
 
 HealthLevel Health::level() const {
     return std::max({store.level, background.level, memory.level, disk.level, search.level,
-                     check_archive().level});
+                     check_archive().level, cluster ? cluster->level : HealthLevel::healthy});
 }
 
 std::string Health::to_json() const {
@@ -161,6 +161,7 @@ std::string Health::to_json() const {
     write_check(out, "disk", disk);
     write_check(out, "search", search);
     if (archive) write_check(out, "archive", check_archive());
+    if (cluster) write_check(out, "cluster", *cluster);
     out.end_object();
     if (archive) {
         out.key("archive").begin_object().key("address").value(std::string_view(archive->address));

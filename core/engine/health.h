@@ -24,6 +24,7 @@ struct Health {
     Check store, background, memory, disk, search;
     LatenciesByKind latencies;
     std::optional<archive::Progress> archive = std::nullopt;
+    std::optional<Check> cluster = std::nullopt;  // only of a node
 
     Check check_archive() const;
     // The worst level of the checks.

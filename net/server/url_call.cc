@@ -145,10 +145,10 @@ class UrlCall::Runner final : public capi::shared::Runner {
         return reply;
     }
     Result<engine::Health> health() override {
-        GRAPE_ASSIGN(engine::Health health, services_.database->health());
-        const Status ready = services_.cluster ? services_.cluster->check_ready() : Status();
-        if (!ready.ok()) health.store = {engine::HealthLevel::critical, ready.message()};
-        if (services_.cluster) health.archive = services_.cluster->archive();
+        if (!services_.cluster) return services_.database->health();
+        engine::Health health = services_.cluster->health();
+        if (const Status ready = services_.cluster->check_ready(); !ready.ok())
+            health.store = {engine::HealthLevel::critical, ready.message()};
         return health;
     }
     // It would write to a directory of the server.

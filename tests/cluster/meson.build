@@ -2,6 +2,7 @@
 cluster_tests = {
   'accepted': files('accepted_in_shards_test.py'),
   'answers': files('answers_test.py'),
+  'commands': files('commands_test.py'),
   'corners': files('corners_test.py'),
   'deployments': files('deployments_test.py'),
   'disasters': files('disasters_test.py'),

@@ -80,6 +80,8 @@ class Cluster : public rest::KeyStates {
     virtual std::string metrics() const = 0;
     // Returns nothing unless the node has an archive.
     virtual std::optional<engine::archive::Progress> archive() const = 0;
+    // Waits for no other node.
+    virtual engine::Health health() const = 0;
     // Ends the running requests.
     virtual base::Status stop() = 0;
 };

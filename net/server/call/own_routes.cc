@@ -171,7 +171,8 @@ rest::HttpReply server_telemetry(Services& services, const rest::Match& match,
 }
 
 rest::HttpReply server_health(const Services& services) {
-    const base::Result<engine::Health> health = services.database->health();
+    const base::Result<engine::Health> health =
+        services.cluster != nullptr ? services.cluster->health() : services.database->health();
     if (!health.ok()) return rest::operation_error(health.status());
     return {health->level() == engine::HealthLevel::critical ? 503 : 200,
             rest::success_body(rest::tree_of(health->to_json()), 0)};

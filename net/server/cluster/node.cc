@@ -310,7 +310,7 @@ class ClusterNode final : public call::Cluster {
 
     std::optional<rest::HttpReply> run_route(const rest::Match& match,
                                              std::string_view body) override {
-        return run_cluster_route(host_, match, body, archive());
+        return run_cluster_route(host_, match, body);
     }
 
     Status copy_out(const std::optional<std::string>& collection, std::optional<uint64_t> shard_id,
@@ -329,6 +329,7 @@ class ClusterNode final : public call::Cluster {
 
     std::string metrics() const override { return cluster_metrics(host_); }
     std::optional<engine::archive::Progress> archive() const override { return keeper_.progress(); }
+    engine::Health health() const override { return node_health(host_, archive()); }
     Status stop() override {
         Status stopped = janitor_.stop();
         keeper_.stop();

@@ -167,11 +167,6 @@ rest::HttpReply reply_true(const Status& status) {
     return status.ok() ? reply_with(JsonValue::of(true)) : rest::operation_error(status);
 }
 
-JsonValue name_of(HealthLevel level) {
-    if (level == HealthLevel::healthy) return text("healthy");
-    return text(level == HealthLevel::warning ? "warning" : "critical");
-}
-
 void add_check(Health::Check& worst, const Health::Check& check, ReplicaId replica) {
     if (check.level <= worst.level) return;
     worst = {check.level, base::cat("replica ", replica, ": ", check.message)};
@@ -213,28 +208,6 @@ Health::Check check_cluster(const View& view) {
         if (count != 0) return {HealthLevel::warning, base::cat(what, ": ", count)};
     }
     return {HealthLevel::healthy, "all nodes and shards work"};
-}
-
-rest::HttpReply node_health(const Host& host,
-                            const std::optional<engine::archive::Progress>& archive) {
-    const std::shared_ptr<const View> view = host.view();
-    Health sum = {};
-    sum.archive = archive;
-    sum.store = sum.background = sum.memory = sum.search =
-        sum.disk = {HealthLevel::healthy, "no replica reports a problem"};
-    if (const Status room = host.shards().check_disk(); !room.ok())
-        sum.disk = {HealthLevel::critical, base::cat("writes are refused: ", room.message())};
-    for (const auto& [group, shard] : view->catalogue->shards) {
-        const ReplicaId replica = shard.data_on(view->self);
-        if (group != kMetadataGroup && replica != 0) add_replica(sum, host, replica);
-    }
-    const Health::Check cluster = check_cluster(*view);
-    const HealthLevel level = std::max(sum.level(), cluster.level);
-    JsonValue report = rest::tree_of(sum.to_json());
-    *report.find("level") = name_of(level);
-    set_member(*report.find("checks"), "cluster",
-               object_of({{"level", name_of(cluster.level)}, {"message", text(cluster.message)}}));
-    return {level == HealthLevel::critical ? 503 : 200, rest::success_body(report, 0)};
 }
 
 // Qdrant's metrics of replicas. Transfers are those of this node.
@@ -286,12 +259,26 @@ std::string consensus_metrics(const View& view) {
 
 }  // namespace
 
-std::optional<rest::HttpReply> run_cluster_route(
-    Host& host, const rest::Match& match, std::string_view body,
-    const std::optional<engine::archive::Progress>& archive) {
+Health node_health(const Host& host, const std::optional<engine::archive::Progress>& archive) {
+    const std::shared_ptr<const View> view = host.view();
+    Health sum = {};
+    sum.archive = archive;
+    sum.store = sum.background = sum.memory = sum.search =
+        sum.disk = {HealthLevel::healthy, "no replica reports a problem"};
+    if (const Status room = host.shards().check_disk(); !room.ok())
+        sum.disk = {HealthLevel::critical, base::cat("writes are refused: ", room.message())};
+    for (const auto& [group, shard] : view->catalogue->shards) {
+        const ReplicaId replica = shard.data_on(view->self);
+        if (group != kMetadataGroup && replica != 0) add_replica(sum, host, replica);
+    }
+    sum.cluster = check_cluster(*view);
+    return sum;
+}
+
+std::optional<rest::HttpReply> run_cluster_route(Host& host, const rest::Match& match,
+                                                 std::string_view body) {
     const std::string_view operation = match.route->operation;
     if (operation == "cluster_status") return reply_with(describe_cluster(*host.view()));
-    if (operation == "health") return node_health(host, archive);
     if (operation == "remove_peer") return reply_true(drain(host, match.part("peer_id")));
     if (operation == "update_collection_cluster") {
         const std::optional<Status> changed =

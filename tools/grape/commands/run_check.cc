@@ -60,7 +60,8 @@ support::Exit run_health(const syntax::Arguments& arguments, support::Output& ou
     } else {
         const support::Json report = support::Json::of(health.report.view());
         std::vector<std::vector<std::string>> rows = {{"check", "level", "message"}};
-        for (const char* name : {"store", "background", "memory", "disk", "search", "archive"}) {
+        for (const char* name :
+             {"store", "background", "memory", "disk", "search", "archive", "cluster"}) {
             const support::Json check = report["checks"][name];
             if (!check.is(base::JsonKind::object)) continue;
             rows.push_back({name, check["level"].text(), check["message"].text()});

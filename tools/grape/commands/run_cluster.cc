@@ -4,10 +4,29 @@
 #include "tools/grape/support/text.h"
 
 namespace grape::cli::commands {
+namespace {
+
+// The URL can have several addresses, like that of a database.
+std::string ask_any(std::string url) {
+    const size_t scheme = url.find("://"), first = scheme == url.npos ? 0 : scheme + 3;
+    for (;;) {
+        const size_t end = std::min(url.find_first_of("/?", first), url.size());
+        const size_t comma = std::min(url.find(',', first), end);
+        try {
+            input::QdrantServer server("URL", url.substr(0, comma) + url.substr(end));
+            return std::string(server.request("/cluster").raw());
+        } catch (const support::Failure& failure) {
+            if (comma == end || failure.code() != support::Exit::io) throw;
+        }
+        url.erase(first, comma + 1 - first);
+    }
+}
+
+}  // namespace
 
 support::Exit run_cluster(const syntax::Arguments& arguments, support::Output& out) {
-    input::QdrantServer server("URL", arguments.text_or("URL", "http://localhost:6333"));
-    const support::Json cluster = server.request("/cluster");
+    const std::string reply = ask_any(arguments.text_or("URL", "http://localhost:6333"));
+    const support::Json cluster = support::Json::of(reply);
     if (out.json()) {
         out.line(cluster.raw());
     } else if (cluster["status"].text() != "enabled") {

@@ -22,23 +22,31 @@ constexpr uint64_t kPagePoints = 1000;
 constexpr uint64_t kPageBytes = 8u << 20;
 
 // Reads all requests from the same state of the database, even if other programs write meanwhile.
+// A cluster cannot do that.
 class Snapshot {
   public:
     explicit Snapshot(Session& session) : session_(session) {
-        id_ = session
-                  .request("{\"begin_transaction\":{\"read_only\":true,\"timeout_ms\":3600000}}")
-                      ["transaction"]
-                  .raw();
+        const char* const begin =
+            R"({"begin_transaction":{"read_only":true,"timeout_ms":3600000}})";
+        try {
+            id_ = session.request(begin)["transaction"].raw();
+        } catch (const support::Failure& failure) {
+            if (failure.status() != GRAPE_E_UNSUPPORTED) throw;
+        }
     }
+
+    bool is_one_state() const { return !id_.empty(); }
 
     support::Json request(std::string_view operation, const std::string& collection,
                           std::string_view members) {
         std::string text = request_text(operation, collection, members);
+        if (!is_one_state()) return session_.request(text);
         text.pop_back();
         return session_.request(support::cat(text, ",\"transaction\":", id_, "}"));
     }
 
     void end() {
+        if (!is_one_state()) return;
         session_.request(support::cat("{\"rollback_transaction\":{},\"transaction\":", id_, "}"));
     }
 
@@ -88,6 +96,11 @@ void write_points(const std::string& collection, const std::string& filter, uint
             std::clamp<uint64_t>(limit * kPageBytes / std::max<uint64_t>(bytes, 1), 1, kPagePoints);
         from = page["next_page_offset"].raw();
     }
+    // The header has the number of points.
+    if (snapshot.is_one_state() || done == total) return;
+    throw support::Failure(support::Exit::busy,
+                           "the collection has changed during the export; stop its writers, or "
+                           "export a copy from grape backup");
 }
 
 }  // namespace
@@ -102,6 +115,8 @@ support::Exit run_export(const syntax::Arguments& arguments, support::Output& ou
     const std::string filter = requests::filter_member(arguments);
     Session session(arguments, requests::Access::read);
     Snapshot snapshot(session);
+    if (!snapshot.is_one_state())
+        out.hint("note: a cluster exports each page as it is then; grape backup copies one moment");
     const uint64_t points =
         snapshot.request("count_points", collection, "\"exact\":true" + filter)["count"].number();
     if (points == 0) requests::hint_at_fields(arguments, session, out);

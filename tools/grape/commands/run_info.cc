@@ -97,7 +97,8 @@ void print_collection(const std::string& name, const support::Json& info, suppor
     out.table(rows);
 }
 
-void print_database(const support::Json& info, const std::string& path, support::Output& out) {
+void print_database(const support::Json& info, const std::string& path, bool is_cluster,
+                    support::Output& out) {
     Rows rows = {{"database", path},
                  {"health", info["health"].text()},
                  {"collections", support::grouped(info["collections"].number())},
@@ -106,6 +107,8 @@ void print_database(const support::Json& info, const std::string& path, support:
                  {"data files", files_text(info["file_bytes"])},
                  {"vector log", files_text(info["log_bytes"])},
                  {"version", info["version"].text() + ", " + info["cpu_target"].text()}};
+    // Each shard of a cluster has its own, and the sum of the points can be old.
+    if (is_cluster) rows.erase(rows.begin() + 3, rows.end() - 1);
     const uint64_t cut = info["discarded_log_bytes"].number();
     if (cut > 0)
         rows.push_back(
@@ -132,7 +135,10 @@ void info_text(Session& session, const std::string& path, support::Output& out) 
         rows.push_back({name, support::grouped(info["points_count"].number()),
                         vectors_text(info["config"]["params"]["vectors"]), graph_text(info)});
     }
-    print_database(session.request("{\"database_info\":{}}"), path, out);
+    const auto health = session.database().health();
+    const bool is_cluster =
+        health && support::Json::of(health->report.view())["checks"].find("cluster");
+    print_database(session.request("{\"database_info\":{}}"), path, is_cluster, out);
     if (rows.size() == 1) return;
     out.line("");
     out.table(rows);

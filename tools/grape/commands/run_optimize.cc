@@ -25,9 +25,7 @@ uint64_t indexed_vectors(Session& session, const std::string& collection) {
     return vectors;
 }
 
-}  // namespace
-
-void optimize(Session& session, const std::string& collection, bool shown) {
+void build_indexes(Session& session, const std::string& collection, bool shown) {
     std::optional<support::Progress> progress;  // of the graph being built
     uint64_t total = 0;
     const auto show = [&] {
@@ -44,11 +42,21 @@ void optimize(Session& session, const std::string& collection, bool shown) {
                 show);
 }
 
+}  // namespace
+
+void optimize(Session& session, const std::string& collection, bool shown) {
+    try {
+        build_indexes(session, collection, shown);
+    } catch (const support::Failure& failure) {
+        if (failure.status() != GRAPE_E_UNSUPPORTED) throw;
+    }
+}
+
 support::Exit run_optimize(const syntax::Arguments& arguments, support::Output& out) {
     Session session(arguments, requests::Access::read);
     const std::string collection = arguments.text("COLLECTION");
     const auto began = std::chrono::steady_clock::now();
-    optimize(session, collection, !out.json() && !arguments.has("quiet"));
+    build_indexes(session, collection, !out.json() && !arguments.has("quiet"));
     const uint64_t vectors = indexed_vectors(session, collection);
     session.close();
     const std::chrono::duration<double> seconds = std::chrono::steady_clock::now() - began;
