@@ -70,6 +70,7 @@ Status describe_collections(ClusterArchive& archive, const std::string& user_key
         out.begin_object().key("name").value(std::string_view(each.name));
         for (const char* const member : {"aliases", "shards"})
             out.key(member).value(*each.record.find(member));
+        if (each.ends_ms) out.key("ends").value(std::string_view(base::time_text(*each.ends_ms)));
         write_texts(out.key("complete").value(!each.moments.empty()), "warnings", each.warnings);
         out.end_object();
         if (verified == nullptr) continue;

@@ -145,6 +145,7 @@ Result<std::optional<ClusterArchive::Choice>> ClusterArchive::choose(uint64_t sh
     }
     if (best && next && !is_covered && next->commit > best->moment.commit)
         best->gap_until_ms = next->wall_ms;
+    if (best) best->is_last = !next && !is_covered;
     return best;
 }
 
@@ -178,10 +179,13 @@ Result<std::optional<ClusterArchive::List>> ClusterArchive::read_list(uint64_t w
 
 Status ClusterArchive::find_moments(Collection& out, const std::string& key) {
     std::vector<std::string> moments, warnings;
+    std::optional<uint64_t> ends_ms;
     for (const JsonValue& shard : std::as_const(out.record).find("shards")->items()) {
         GRAPE_ASSIGN(const auto chosen, choose(shard.as_unsigned(), wanted_ms(), key));
         if (!chosen) return {};
         moments.push_back(chosen->address);
+        if (chosen->is_last && given_.wish.wall_ms > chosen->moment.wall_ms)
+            ends_ms = std::min(chosen->moment.wall_ms, ends_ms.value_or(UINT64_MAX));
         for (const Part& part : parts_.at(shard.as_unsigned())) {
             if (!part.damage.ok())
                 warnings.push_back(
@@ -190,10 +194,12 @@ Status ClusterArchive::find_moments(Collection& out, const std::string& key) {
         if (!chosen->gap_until_ms) continue;
         warnings.push_back(cat("a shard of '", out.name, "' has no moment between ",
                                base::time_text(chosen->moment.wall_ms), " and ",
-                               base::time_text(*chosen->gap_until_ms), ", and gets the first"));
+                               base::time_text(*chosen->gap_until_ms),
+                               ", so it is restored as of the former"));
     }
     out.moments = std::move(moments);
     out.warnings = std::move(warnings);
+    out.ends_ms = ends_ms;
     return {};
 }
 

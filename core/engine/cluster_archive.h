@@ -37,6 +37,9 @@ class ClusterArchive {
         base::JsonValue record;                  // from the list
         std::vector<std::string> moments;        // an address for each shard; empty: one has none
         std::vector<std::string> warnings = {};  // about writes that may be missing
+        // The earliest end of a shard's archive before the wanted time. That shard was idle since,
+        // or its sender has failed.
+        std::optional<uint64_t> ends_ms = std::nullopt;
     };
 
     // Returns nothing if the address has the archive of a single database.
@@ -60,6 +63,7 @@ class ClusterArchive {
         std::string address;
         storage::archive::Moment moment;
         std::optional<uint64_t> gap_until_ms = std::nullopt;
+        bool is_last = false;
     };
     struct List {
         uint64_t wall_ms = 0;

@@ -147,6 +147,7 @@ def test_a_wrong_deletion_is_undone_while_it_runs(folder, store, is_cluster):
         assert node.send("POST", "/collections/c/points/delete", {"filter": {}}).result
         words = "restore", store.address, url_of(node), "--at", moment, "--collection", "c"
         assert "exists; add --replace" in grape(*words, code=5)
+        assert grape(*words, "--missing") == "restored 50 points\n" and live(node) == wanted
         grape(*words, "--replace")
         assert wait_for_archive(node, store.address) == wanted
         grape(*words, "--as", "old c")
@@ -362,3 +363,17 @@ def test_a_damaged_list_of_collections_is_named(folder):
     for number, options in enumerate([[], ["--collection", "old"]]):
         report = json.loads(grape("restore", archive, f"db{number}", "--json", *options))
         assert any("the list of collections may be outdated" in each for each in report["warnings"]), report
+
+
+def test_a_restore_beyond_the_end_of_a_shard_says_so(folder):
+    archive = folder + "/archive"
+    with Cluster(folder, size=1, storage__archive=archive + "?interval=50ms") as cluster:
+        cluster[1].fill()
+        wait_for_archive(cluster[1], archive)
+        covered = now()
+        upsert(cluster[1], "c", range(9))
+        wait_for_archive(cluster[1], archive)
+    for number, (moment, is_named) in enumerate([(covered, False), (now(), True)]):
+        done = subprocess.run([built("GRAPE_PROGRAM"), "restore", archive, f"db{number}", "--at", moment],
+                              capture_output=True, text=True, check=True)
+        assert ("the archive of a shard of 'c' ends at" in done.stderr) == is_named

@@ -98,3 +98,23 @@ def test_a_relative_time_before_a_take_over_gives_the_old_data():
         ago = f"--at=-{int(1000 * (time.time() - written))}ms"
         grape("restore", "archive", "next", ago, "--collection", "c", "--as", "old")
         assert sorted(content(db, "old")) == [0, 1]
+
+
+def test_missing_points_return_and_later_writes_stay():
+    with grapedb.open("db", archive="archive") as db:
+        points = add(db, 0, 300)
+        points.upsert(["text"], None, [{"n": 5}])
+        points.update(strict_mode_config={"enabled": True, "max_query_limit": 30, "upsert_max_batchsize": 20})
+        db.flush()
+        restore = ("restore", "archive", "db", "--commit", commit_of(db), "--collection", "c")
+        before = points.get_many(range(20), vectors=True)
+        points.delete(grapedb.Field("n") < 200)
+        points.upsert([7, 900], [[1] * 8] * 2, [{"new": True}] * 2)
+        assert grape(*restore, "--missing", "--where", "n < 100") == "restored 100 points\n"
+        assert points.count() == 202 and points.get(7).payload == {"new": True} and points.get("text").payload["n"] == 5
+        assert all((points.get(each.id, vectors=True).vector == each.vector).all() for each in before if each.id != 7)
+        assert json.loads(grape(*restore, "--missing", "--json"))["points"] == 100 and points.count() == 302
+        grape(*restore, "--missing", "--filter", '{"must": 5}', code=4)
+        for wrong in (["--missing", "--replace"], ["--where", "n = 1"], ["--missing", "--as", "other"]):
+            grape(*restore, *wrong, code=2)
+        assert db.collections() == ["c"]

@@ -367,13 +367,18 @@ const Command kRestore = {
                 number_option("commit", "the state after this commit"),
                 text_option("collection", "NAME", "restore only this collection"),
                 text_option("as", "NAME", "its name in an existing database"),
-                {.name = "replace", .help = "replace a collection that has this name"},
+                {.name = "replace",
+                 .help = "replace the collection, and so discard all its later writes"},
+                {.name = "missing",
+                 .help = "only add the points that the collection lacks, or those that match"},
+                kWhere,
+                kFilter,
                 {.name = "take-over",
                  .help = "make the new database the writer of the archive, instead of the old one"},
                 kQuiet},
     .examples =
         {{"undo a wrong deletion",
-          "grape restore s3://backups/shop my.grape --at=-10m --collection words --replace"},
+          "grape restore s3://backups/shop my.grape --at=-10m --collection words --missing"},
          {"after the loss of a disk", "grape restore s3://backups/shop my.grape --take-over"}},
     .run = commands::run_restore};
 

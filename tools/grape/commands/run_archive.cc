@@ -1,11 +1,14 @@
 // The commands `grape archive` and `grape restore`.
 #include <algorithm>
+#include <chrono>
 #include <cstring>
 #include <optional>
 
 #include "core/base/system/files.h"
+#include "tools/grape/commands/missing_points.h"
 #include "tools/grape/commands/run.h"
 #include "tools/grape/input/qdrant_server.h"
+#include "tools/grape/requests/filter_option.h"
 #include "tools/grape/requests/session.h"
 #include "tools/grape/support/interrupts.h"
 #include "tools/grape/support/progress.h"
@@ -73,33 +76,75 @@ void take_over(const syntax::Arguments& arguments) {
     must_succeed(database.close());
 }
 
-void copy_into(const syntax::Arguments& arguments, const support::Json& report,
-               const std::string& moment) {
+void restore_as(const syntax::Arguments& arguments, requests::Session& session,
+                const support::Json& report, const std::string& moment, const std::string& to) {
+    const std::string from = arguments.text("collection");
+    if (!requests::is_url(arguments.text("DATABASE"))) {
+        return must_succeed(
+            session.database().restore_collection(moment, from, to, requests::database_key()));
+    }
+    // The server has another working directory.
+    const std::string location =
+        report["address"].text() + moment.substr(std::min(moment.find('?'), moment.size()));
+    const std::string escaped = input::collection_path(from);
+    session.rest("PUT",
+                 support::cat(input::collection_path(to), "/snapshots/recover?from_collection=",
+                              escaped.substr(escaped.rfind('/') + 1)),
+                 support::cat("{\"location\":", support::quote(location), "}"));
+}
+
+// The old state goes through a collection of its own, because only a server can merge its shards.
+uint64_t restore_missing(const syntax::Arguments& arguments, requests::Session& session,
+                         const support::Json& report, const std::string& moment,
+                         const std::string& to) {
+    const std::string filter = requests::filter_member(arguments);
+    const auto now = std::chrono::system_clock::now().time_since_epoch();
+    const std::string old = ".restore-" + std::to_string(now.count());
+    const std::string deletion = requests::request_text("delete_collection", old);
+    restore_as(arguments, session, report, moment, old);
+    const support::Interrupts interrupts;
+    uint64_t count = 0;
+    try {
+        count = copy_missing(session, old, to, filter);
+    } catch (const support::Failure&) {
+        static_cast<void>(session.database().request_json(deletion));
+        throw;
+    }
+    session.request(deletion);
+    return count;
+}
+
+// Returns the number of points with --missing.
+std::optional<uint64_t> copy_into(const syntax::Arguments& arguments, const support::Json& report,
+                                  const std::string& moment) {
     refuse_unless(arguments.has("collection"),
                   "DATABASE exists; name a new directory, or a collection with --collection");
     refuse_unless(!arguments.has("take-over"), "--take-over: needs a new directory");
     requests::Session session(arguments, requests::Access::write);
-    const std::string from = arguments.text("collection"),
-                      to = arguments.has("as") ? arguments.text("as") : from;
-    if (!arguments.has("replace") && session.has_collection(to)) {
-        throw support::Failure(
-            support::Exit::exists,
-            support::cat("collection '", to, "' exists; add --replace, or --as with another name"));
+    const std::string to = arguments.text(arguments.has("as") ? "as" : "collection");
+    const bool exists = session.has_collection(to);
+    if (exists && !arguments.has("replace") && !arguments.has("missing")) {
+        throw support::Failure(support::Exit::exists,
+                               support::cat("collection '", to, "' exists; add --replace, ",
+                                            "--missing, or --as with another name"));
     }
-    if (requests::is_url(arguments.text("DATABASE"))) {
-        // The server has another working directory.
-        const std::string location =
-            report["address"].text() + moment.substr(std::min(moment.find('?'), moment.size()));
-        const std::string escaped = input::collection_path(from);
-        session.rest("PUT",
-                     support::cat(input::collection_path(to), "/snapshots/recover?from_collection=",
-                                  escaped.substr(escaped.rfind('/') + 1)),
-                     support::cat("{\"location\":", support::quote(location), "}"));
+    std::optional<uint64_t> count;
+    if (!arguments.has("missing")) {
+        restore_as(arguments, session, report, moment, to);
     } else {
-        must_succeed(
-            session.database().restore_collection(moment, from, to, requests::database_key()));
+        refuse_unless(exists, "--missing: the collection does not exist; restore it without this");
+        count = restore_missing(arguments, session, report, moment, to);
     }
     session.close();
+    return count;
+}
+
+// `json` lacks its closing brace.
+void report_result(support::Output& out, const std::string& json, const std::string& text,
+                   std::optional<uint64_t> missing) {
+    if (!missing) return out.line(out.json() ? json + "}" : "restored " + text);
+    out.line(out.json() ? support::cat(json, ",\"points\":", *missing, "}")
+                        : support::cat("restored ", support::points_text(*missing)));
 }
 
 // The directory gets its name when it is complete. Returns the collections that it has.
@@ -169,16 +214,21 @@ support::Exit restore_cluster(const syntax::Arguments& arguments, const support:
     for (const support::Json& each : report["collections"].elements()) {
         if (arguments.has("collection") && !is_named(each, arguments.text("collection"))) continue;
         for (const support::Json& warning : each["warnings"].elements()) warn(warning.text());
+        if (const auto end = each.find("ends")) {
+            out.hint(support::cat("note: the archive of a shard of '", each["name"].text(),
+                                  "' ends at ", end->text(), "; if that shard had later writes, ",
+                                  "they have not arrived, and are not restored"));
+        }
         if (each["complete"].boolean()) names.push_back(each["name"].text());
         ++wanted;
     }
     if (arguments.has("collection")) names = {arguments.text("collection")};
-    if (exists) copy_into(arguments, report, moment);
+    const auto missing = exists ? copy_into(arguments, report, moment) : std::nullopt;
     if (!exists) count = merge_to_new(arguments, moment, names, warn);
-    out.line(out.json() ? support::cat("{\"collections\":", std::to_string(count),
-                                       ",\"warnings\":[", support::join(warnings, ","), "]}")
-                        : support::cat("restored ", std::to_string(count),
-                                       count == 1 ? " collection" : " collections"));
+    report_result(out,
+                  support::cat("{\"collections\":", std::to_string(count), ",\"warnings\":[",
+                               support::join(warnings, ","), "]"),
+                  std::to_string(count) + (count == 1 ? " collection" : " collections"), missing);
     return count >= wanted ? support::Exit::ok : support::Exit::damaged;
 }
 
@@ -231,6 +281,10 @@ support::Exit run_restore(const syntax::Arguments& arguments, support::Output& o
         Database::describe_archive(chosen_moment(arguments), false, requests::database_key()));
     const std::string& target = arguments.text("DATABASE");
     const bool exists = requests::is_url(target) || is_database(target);
+    refuse_unless(!arguments.has("missing") || (exists && !arguments.has("replace")),
+                  "--missing: needs a DATABASE that exists, and excludes --replace");
+    refuse_unless(arguments.has("missing") || (!arguments.has("where") && !arguments.has("filter")),
+                  "--where and --filter need --missing");
     const support::Json report = support::Json::of(bytes.view());
     if (report["cluster"].boolean()) return restore_cluster(arguments, report, exists, out);
     refuse_unless(!arguments.has("take-over") || !arguments.has("collection"),
@@ -241,18 +295,19 @@ support::Exit run_restore(const syntax::Arguments& arguments, support::Output& o
     Database source = requests::must(Database::open(chosen_moment(arguments), options));
     const Health health = requests::must(source.health());
     const uint64_t commit = support::Json::of(health.report.view())["archive"]["commit"].number();
+    std::optional<uint64_t> missing;
     if (exists) {
         // The newest moment, or one like -10m, may be another one by now.
         std::string moment = chosen_moment(arguments);
         if (moment.find("commit=") == std::string::npos)
             moment = with_parameter(moment, "commit", std::to_string(commit));
-        copy_into(arguments, report, moment);
+        missing = copy_into(arguments, report, moment);
     } else {
         copy_to_new(arguments, source, !out.json() && !arguments.has("quiet"));
         if (arguments.has("take-over")) take_over(arguments);
     }
-    out.line(out.json() ? support::cat("{\"commit\":", std::to_string(commit), "}")
-                        : support::cat("restored commit ", std::to_string(commit)));
+    report_result(out, support::cat("{\"commit\":", commit), support::cat("commit ", commit),
+                  missing);
     return support::Exit::ok;
 }
 

@@ -1,0 +1,13 @@
+// Copies the points that a collection lacks from another one, for `grape restore --missing`.
+#pragma once
+
+#include "tools/grape/requests/session.h"
+
+namespace grape::cli::commands {
+
+// `filter` is the result of requests::filter_member(). Points that exist in `to` stay as they are,
+// also if they are written meanwhile. Returns how many were missing.
+uint64_t copy_missing(requests::Session& session, const std::string& from, const std::string& to,
+                      const std::string& filter);
+
+}  // namespace grape::cli::commands
