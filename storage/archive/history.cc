@@ -62,7 +62,8 @@ Status missing_archive(const ObjectStore& store) {
 
 Result<StoredHead> read_head(ObjectStore& store, const Stop& stop) {
     Result<StoredHead> head = read_stored(store, kHeadName, stop);
-    return head.status().code() == base::Code::not_found ? missing_archive(store) : head;
+    if (head.status().code() != base::Code::not_found) return head;
+    return missing_archive(store);
 }
 
 // A writer that fails after it has stored a period may store it again, with more changes.

@@ -15,7 +15,8 @@ def grape(*words):
     return done.stdout
 
 
-def test_the_commands_work_with_a_dead_node(folder):
+def test_the_commands_work_with_a_dead_node(folder, monkeypatch):
+    monkeypatch.chdir(folder)
     with Cluster(folder) as cluster:
         cluster.create(shard_number=3)
         url = "http://" + ",".join(f"{each.host}:{each.port}" for _, each in sorted(cluster.nodes.items()))

@@ -64,7 +64,9 @@ def old_backups_of_clusters_are_restored(folder):
     for archive in ARCHIVES.glob("*.tar.xz"):
         shutil.unpack_archive(archive, pathlib.Path(folder, archive.name))
     backups = list(pathlib.Path(folder).glob("*/backup"))
-    assert backups and all(is_restored(each, json.loads(each.with_name("answers.json").read_text())) for each in backups)
+    assert backups
+    for each in backups:
+        assert is_restored(each, json.loads(each.with_name("answers.json").read_text())), each
 
 
 def old_clusters_give_the_same_answers_and_accept_writes(folder):

@@ -1,6 +1,7 @@
 """Runs docs/tutorial.md in one shell, with the real model. Only its ports are replaced."""
 
 import contextlib
+import itertools
 import os
 import random
 import re
@@ -27,7 +28,8 @@ def free_tens():
             return str(tens)
 
 
-def test_the_tutorial():
+def test_the_tutorial(folder, monkeypatch):
+    monkeypatch.chdir(folder)
     if not any(ENVIRONMENT.glob("lib/*/site-packages/fastembed")):
         pytest.skip("fastembed is not installed")
     ports = {each: free_tens() for each in ("633", "700", "710")}
@@ -50,6 +52,6 @@ def test_the_tutorial():
         with contextlib.suppress(ProcessLookupError):
             os.killpg(shell.pid, signal.SIGKILL)
     printed = dict(zip(commands, Path("output").read_text().split(END), strict=False))
-    shown = [(command, text) for (_, command), (kind, text) in zip(BLOCKS, BLOCKS[1:], strict=False) if kind == "text"]
+    shown = [(command, text) for (_, command), (kind, text) in itertools.pairwise(BLOCKS) if kind == "text"]
     assert len(shown) == 3 and all(printed[command] == text for command, text in shown), printed
     assert "The ferry to the island" in next(text for command, text in printed.items() if "grape search" in command)

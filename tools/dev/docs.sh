@@ -1,7 +1,7 @@
 # The command docs. Sourced by ./dev.
 # shellcheck shell=bash
 
-# A warning, such as that of a broken link, fails the build.
+# Sphinx reads tools/docs/conf.py. A warning, such as that of a broken link, fails the build.
 verb_docs() {
     need_packages python3 python3-venv
     need_python tools/docs/requirements.txt python-docs
