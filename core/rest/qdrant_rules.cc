@@ -76,7 +76,8 @@ struct QdrantRules {
 };
 
 void ignore_offset_of_sample(request::QueryPoints& search) {
-    if (std::holds_alternative<request::RandomSample>(search.query)) search.offset = 0;
+    if (std::holds_alternative<request::RandomSample>(search.query) && search.prefetch.empty())
+        search.offset = 0;
 }
 
 void remove_repeated(std::vector<payload::PointId>& ids) {

@@ -110,6 +110,11 @@ def test_a_sample_has_no_offset(send):
     assert len(send("POST", "points/query/batch", {"searches": [search]}).result[0]["points"]) == len(IDS)
 
 
+def test_a_sample_of_prefetches_has_an_offset(send):
+    search = {"prefetch": {"limit": 7}, "query": {"sample": "random"}, "offset": 5}
+    assert len(send("POST", "points/query", search).result["points"]) == 2
+
+
 def test_groups_enlarge_prefetches_at_each_depth(send):
     inner = {"query": [1], "limit": 6}
     search = {"query": [-1], "prefetch": {"query": [-1], "prefetch": inner}, "group_by": "pair", "group_size": 2}
