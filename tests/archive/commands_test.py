@@ -23,7 +23,7 @@ def test_a_wrong_deletion_is_undone_while_the_program_runs():
         restore = ("restore", "archive", "db", "--commit", commit)
         assert "name a new directory" in grape(*restore, code=2)
         assert "add --replace" in grape(*restore, "--collection", "c", code=5)
-        grape(*restore, "--collection", "missing", code=3)
+        assert "the archive has no collection 'missing'" in grape(*restore, "--collection", "missing", code=3)
         grape(*restore, "--collection", "c", "--as", "before")
         assert content(db, "before") == state and len(content(db)) == 10
         assert grape(*restore, "--collection", "c", "--replace") == f"restored commit {commit}\n"

@@ -76,12 +76,23 @@ void take_over(const syntax::Arguments& arguments) {
     must_succeed(database.close());
 }
 
+support::Failure no_collection(const std::string& name) {
+    return {support::Exit::not_found,
+            support::cat("the archive has no collection '", name,
+                         "' at that moment; choose another one with --at"),
+            GRAPE_E_NOT_FOUND};
+}
+
 void restore_as(const syntax::Arguments& arguments, requests::Session& session,
                 const support::Json& report, const std::string& moment, const std::string& to) {
     const std::string from = arguments.text("collection");
     if (!requests::is_url(arguments.text("DATABASE"))) {
-        return must_succeed(
-            session.database().restore_collection(moment, from, to, requests::database_key()));
+        const Status restored =
+            session.database().restore_collection(moment, from, to, requests::database_key());
+        if (!restored && restored.error().detail == GRAPE_DETAIL_COLLECTION &&
+            restored.error().status == GRAPE_E_NOT_FOUND)
+            throw no_collection(from);
+        return must_succeed(restored);
     }
     // The server has another working directory.
     const std::string location =
@@ -222,6 +233,8 @@ support::Exit restore_cluster(const syntax::Arguments& arguments, const support:
         if (each["complete"].boolean()) names.push_back(each["name"].text());
         ++wanted;
     }
+    if (arguments.has("collection") && wanted == 0)
+        throw no_collection(arguments.text("collection"));
     if (arguments.has("collection")) names = {arguments.text("collection")};
     const auto missing = exists ? copy_into(arguments, report, moment) : std::nullopt;
     if (!exists) count = merge_to_new(arguments, moment, names, warn);
