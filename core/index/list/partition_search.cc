@@ -111,7 +111,7 @@ void PartitionWalk::read_ahead(std::span<const Near> round, std::span<const floa
 Status PartitionWalk::scan_round(std::span<const Near> round) {
     for (const Near& each : index_.is_cold() ? round : round.first(0)) index_.announce(each.second);
     ListFile::Held held, next;
-    GRAPE_TRY(index_.hold(round.front().second, next));
+    if (!round.empty()) GRAPE_TRY(index_.hold(round.front().second, next));
     for (const Near& each : round) {
         std::swap(held, next);
         if (&each != &round.back()) {
