@@ -48,7 +48,8 @@ CrcTables make_crc_tables() {
 
 #ifdef __x86_64__
 // Leaves the last bytes, which do not fill a word.
-__attribute__((target("sse4.2"))) uint32_t crc_of_words(uint32_t start, std::string_view& bytes) {
+__attribute__((target("sse4.2,crc32"))) uint32_t crc_of_words(uint32_t start,
+                                                              std::string_view& bytes) {
     uint64_t crc = start;
     const char* at = bytes.data();
     for (const char* const end = at + bytes.size() / 8 * 8; at != end; at += 8)
