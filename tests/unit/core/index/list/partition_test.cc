@@ -158,6 +158,13 @@ TEST(Partitions, reach_their_recall_with_every_distance_type_and_size) {
     }
 }
 
+TEST(Partitions, can_be_a_single_one) {
+    World world(make_vectors(graph_shape(20, Distance::euclid, Datatype::f32), 1, 1));
+    world.build();
+    ASSERT_EQ(world.index->partitions(), 1u);
+    EXPECT_GE(world.recall(), 0.96);
+}
+
 TEST(Partitions, reach_their_recall_on_badly_shaped_data) {
     using Values = std::span<float>;
     const auto times = [](Values values, float factor) {
