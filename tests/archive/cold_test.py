@@ -45,7 +45,7 @@ def test_five_times_the_limit_is_imported_and_searched(store):
         db.flush()
         check(points)
         print(f"peak of the import: {peak}; now: {bytes_in('db')}")
-        assert peak <= LIMIT + 20_000_000  # as docs/archive.md says
+        assert peak <= LIMIT + 20_000_000  # as docs/archive-reference.md says
         wait_until(lambda: db.flush() or bytes_in("db") <= LIMIT)
         assert db.health()["archive"]["far_bytes"] > 4 * LIMIT
     with grapedb.open("db", archive=address) as db:
