@@ -8,6 +8,7 @@ import random
 import re
 import signal
 import threading
+import time
 
 from cluster_support import Client, Cluster, Load
 from server_support import Server, wait_until
@@ -64,11 +65,14 @@ def a_split_keeps_each_write_and_each_version(folder):
         for server in (cluster[1], one):
             assert server.send("PUT", "/collections/c", config).result
             assert server.send("PUT", POINTS, {"points": first}).result
-        # The split cannot end before this node has copied, which it does while the others follow.
-        cluster[3].process.send_signal(signal.SIGSTOP)
+        # A split waits only for nodes that have reported their replica, and are not silent.
+        cluster.check_agreement()
+        paused = time.monotonic()
+        cluster[3].process.send_signal(signal.SIGSTOP)  # so it copies while the others follow
         assert cluster[1].send("POST", "/collections/c/cluster", SPLIT).result
         wait_until(lambda: len(os.listdir(f"{folder}/node1/db/shards")) == 3)
         cluster[3].process.send_signal(signal.SIGCONT)
+        awaited = [1, 2, 3] if time.monotonic() - paused < 1 else [1, 2]
         writes = 0
         while layout(cluster[1])["shard_count"] == 1:
             write = random_write(pick)
@@ -88,7 +92,7 @@ def a_split_keeps_each_write_and_each_version(folder):
                 assert found.get(each) == before.get(each) or (is_last and (status != 200 or plain == after.get(each)))
         cluster.check_agreement()
         print(writes, "writes")
-        assert not any(re.search("cannot copy|fetched the data", each.log()) for each in cluster.nodes.values())
+        assert not any(re.search("cannot copy|fetched the data", cluster[each].log()) for each in awaited)
         cluster.kill(2)
         cluster.start(2)
         assert contents(cluster[2], "?with_version=true") == found
