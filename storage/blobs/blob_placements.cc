@@ -13,7 +13,7 @@ using base::MutableBytes;
 using base::Result;
 using base::Status;
 
-// The content of files is laid out for the lines of the CPU's cache.
+// Aligns the pages to a cache line, because the codes in them are read in whole lines.
 std::shared_ptr<uint8_t[]> allocate_pages(size_t size) {
     constexpr size_t kLine = 64;
     const std::shared_ptr<uint8_t[]> all(new uint8_t[size + kLine]);

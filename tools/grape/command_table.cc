@@ -370,7 +370,7 @@ const Command kRestore = {
                 {.name = "replace",
                  .help = "replace the collection, and so discard all its later writes"},
                 {.name = "missing",
-                 .help = "only add the points that the collection lacks, or those that match"},
+                 .help = "only add the points that the collection lacks; see --where"},
                 kWhere,
                 kFilter,
                 {.name = "take-over",

@@ -12,7 +12,7 @@ namespace {
 using requests::request_text;
 using support::cat;
 
-// Both are JSON.
+// The ids and the points are texts in JSON.
 using PointsById = std::map<std::string, std::string>;
 
 PointsById points_of(const support::Json& page) {

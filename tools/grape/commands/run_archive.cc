@@ -150,7 +150,7 @@ std::optional<uint64_t> copy_into(const syntax::Arguments& arguments, const supp
     return count;
 }
 
-// `json` lacks its closing brace.
+// `json` is an object without its closing brace, so that the number of points can be added.
 void report_result(support::Output& out, const std::string& json, const std::string& text,
                    std::optional<uint64_t> missing) {
     if (!missing) return out.line(out.json() ? json + "}" : "restored " + text);

@@ -107,7 +107,7 @@ void print_database(const support::Json& info, const std::string& path, bool is_
                  {"data files", files_text(info["file_bytes"])},
                  {"vector log", files_text(info["log_bytes"])},
                  {"version", info["version"].text() + ", " + info["cpu_target"].text()}};
-    // Each shard of a cluster has its own, and the sum of the points can be old.
+    // In a cluster, commits and files belong to the shards, and the sum of the points can be old.
     if (is_cluster) rows.erase(rows.begin() + 3, rows.end() - 1);
     const uint64_t cut = info["discarded_log_bytes"].number();
     if (cut > 0)
