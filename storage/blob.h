@@ -67,14 +67,12 @@ class Blob {
     // The range must be valid.
     virtual const uint8_t* peek(uint64_t /*offset*/, uint64_t /*size*/) const { return nullptr; }
     // A hint that read() will follow. The reads of several hints run at the same time. The range
-    // must be valid.
-    virtual void announce(uint64_t /*offset*/, uint64_t /*size*/) const {}
+    // must be valid. Returns whether that read needs a request to an archive.
+    virtual bool announce(uint64_t /*offset*/, uint64_t /*size*/) const { return false; }
     // Whether recent reads have waited for the disk, so that even uncertain ones are worth a hint.
     virtual bool waits_for_disk() const { return false; }
     // Whether the file is in an archive, so that each round of reads may take many milliseconds.
     virtual bool is_far() const { return false; }
-    // Whether this read would be such a request, because no cache has its bytes.
-    virtual bool will_fetch(uint64_t /*offset*/, uint64_t /*size*/) const { return false; }
     // A hint that small reads will soon cover the blob, but that it is replaced before moves to
     // huge pages pay off. A mapped file is loaded and verified now.
     virtual base::Status load_for_short_use() const { return {}; }

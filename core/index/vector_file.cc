@@ -253,15 +253,15 @@ const uint8_t* VectorFile::peek(uint32_t position) const {
     return blob_->peek(vectors_at_ + position * bytes, bytes);
 }
 
-void VectorFile::announce(uint32_t position) const {
+bool VectorFile::announce(uint32_t position) const {
     if (const uint64_t bytes = row_bytes(); bytes != kAnySize)
         return blob_->announce(vectors_at_ + position * bytes, bytes);
     VectorBlock block;
     block.first = position;
     uint64_t start = 0;
     // block() reports an error.
-    if (blob_->waits_for_disk() && read_ends(block, 1, start).ok())
-        blob_->announce(vectors_at_ + start, block.ends.front());
+    return blob_->waits_for_disk() && read_ends(block, 1, start).ok() &&
+           blob_->announce(vectors_at_ + start, block.ends.front());
 }
 
 Status VectorFile::rows(uint32_t first, std::span<uint32_t> rows) const {

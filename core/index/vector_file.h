@@ -66,12 +66,8 @@ class VectorFile final : public VectorSegment {
     uint32_t row_bytes() const override { return shape_.row_bytes(); }
     base::Result<VectorBlock> block(uint32_t first, uint32_t count_max) const override;
     const uint8_t* peek(uint32_t position) const override;
-    void announce(uint32_t position) const override;
+    bool announce(uint32_t position) const override;
     bool is_far() const override { return blob_->is_far(); }
-    bool will_fetch(uint32_t position) const override {
-        const uint64_t bytes = shape_.dense_bytes();
-        return blob_->will_fetch(vectors_at_ + position * bytes, bytes);
-    }
     base::Status rows(uint32_t first, std::span<uint32_t> rows) const override;
     base::Status entries(uint32_t first, std::span<VectorEntry> entries) const override;
     bool in_file() const override { return true; }

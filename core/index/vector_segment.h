@@ -85,12 +85,10 @@ class VectorSegment {
     virtual base::Result<VectorBlock> block(uint32_t first, uint32_t count_max) const = 0;
     // A faster block() for one dense vector. Returns null if that is needed instead.
     virtual const uint8_t* peek(uint32_t /*position*/) const { return nullptr; }
-    // A hint that block() will soon be called for one vector.
-    virtual void announce(uint32_t /*position*/) const {}
+    // A hint that block() will soon be called for one vector; see Blob::announce().
+    virtual bool announce(uint32_t /*position*/) const { return false; }
     // Whether each read may be a request to an archive.
     virtual bool is_far() const { return false; }
-    // Whether the read of this dense vector will be one.
-    virtual bool will_fetch(uint32_t /*position*/) const { return false; }
     // Reads the rows of the positions from `first` on; entries() also reads their versions.
     virtual base::Status rows(uint32_t first, std::span<uint32_t> rows) const = 0;
     virtual base::Status entries(uint32_t first, std::span<VectorEntry> entries) const = 0;

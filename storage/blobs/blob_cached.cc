@@ -135,7 +135,7 @@ class CachedBlob final : public Blob {
     Placement placement() const override { return Placement::cached; }
     Result<BlobView> read(uint64_t offset, uint64_t size) const override;
     const uint8_t* peek(uint64_t offset, uint64_t size) const override;
-    void announce(uint64_t offset, uint64_t size) const override;
+    bool announce(uint64_t offset, uint64_t size) const override;
     Status load_for_short_use() const override;
     Status verify() const override;
     size_t heap_bytes() const override;
@@ -182,11 +182,12 @@ const uint8_t* CachedBlob::peek(uint64_t offset, uint64_t size) const {
 }
 
 // The CPU itself prefetches the rest.
-void CachedBlob::announce(uint64_t offset, uint64_t size) const {
+bool CachedBlob::announce(uint64_t offset, uint64_t size) const {
     constexpr uint64_t kBytesMax = 1024, kLine = 64;
     const uint8_t* const from = map_->data() + BlobLayout::page_offset(0) + offset;
     for (uint64_t i = 0; i < std::min(size, kBytesMax); i += kLine)
         base::system::prefetch_far(from + i);
+    return false;
 }
 
 Status CachedBlob::load_for_short_use() const {

@@ -161,7 +161,7 @@ Status BlobFile::check_content_page(uint64_t page, Bytes bytes, uint64_t expecte
 BlockCache::Block BlobFile::keep_table(Bytes page, BlockCache* cache,
                                        const BlockCache::Key& key) const {
     const size_t size = key_ ? page.size() : kHeadersPerTablePage * sizeof(uint64_t);
-    const std::shared_ptr<uint8_t[]> out(new uint8_t[size]);
+    const std::shared_ptr<uint8_t[]> out = BlockCache::allocate(size);
     if (key_) std::ranges::copy(page, out.get());
     for (size_t slot = 0; !key_ && slot < kHeadersPerTablePage; ++slot) {
         base::store_le(out.get() + slot * sizeof(uint64_t), checksum_in_table_page(page, slot));

@@ -13,13 +13,6 @@ using base::MutableBytes;
 using base::Result;
 using base::Status;
 
-// Aligns the pages to a cache line, because the codes in them are read in whole lines.
-std::shared_ptr<uint8_t[]> allocate_pages(size_t size) {
-    constexpr size_t kLine = 64;
-    const std::shared_ptr<uint8_t[]> all(new uint8_t[size + kLine]);
-    return {all, all.get() + (kLine - reinterpret_cast<uintptr_t>(all.get()) % kLine)};
-}
-
 class PinnedBlob final : public Blob {
   public:
     PinnedBlob(std::shared_ptr<BlobDirectory> directory, const BlobFile& file, MemoryBlock memory)
@@ -67,16 +60,11 @@ class ColdBlob final : public Blob {
     uint64_t content_bytes() const override { return file_.layout().content_bytes; }
     Placement placement() const override { return Placement::cold; }
     Result<BlobView> read(uint64_t offset, uint64_t size) const override;
-    void announce(uint64_t offset, uint64_t size) const override;
+    bool announce(uint64_t offset, uint64_t size) const override;
     bool waits_for_disk() const override { return waits_.are_recent() || is_far(); }
     bool is_far() const override {
         const std::shared_ptr<FarFiles>& far = directory_->options.far;
         return far != nullptr && far->has(file_.name().file_number);
-    }
-    bool will_fetch(uint64_t offset, uint64_t size) const override {
-        if (size == 0 || directory_->cache.announce(key_of(offset, size))) return false;
-        const std::shared_ptr<const FarFile> far = directory_->find_far(file_.name().file_number);
-        return far != nullptr && !far->is_cached(BlobLayout::page_offset(0) + offset, size);
     }
     Status verify() const override {
         return verify_blob_file(*directory_, file_.identity(), file_.name().kind);
@@ -113,7 +101,7 @@ Result<BlockCache::Block> ColdBlob::read_block(const BlockCache::Key& key) const
     }
     const AnyFile from = far ? AnyFile(*far) : AnyFile(**descriptor);
     const auto size = static_cast<size_t>(key.pages) * kBlobPageBytes;
-    const std::shared_ptr<uint8_t[]> pages = allocate_pages(size);
+    const std::shared_ptr<uint8_t[]> pages = BlockCache::allocate(size);
     const base::Clock& clock = base::Clock::system();
     const bool is_timed = waits_.wants_time_of(key.first);
     const uint64_t start_us = is_timed ? clock.monotonic_us() : 0;
@@ -135,14 +123,16 @@ Result<BlobView> ColdBlob::read(uint64_t offset, uint64_t size) const {
     return BlobView(bytes, std::move(block));
 }
 
-void ColdBlob::announce(uint64_t offset, uint64_t size) const {
+bool ColdBlob::announce(uint64_t offset, uint64_t size) const {
     const bool may_wait = waits_.take_hint();
-    if (size == 0 || directory_->cache.announce(key_of(offset, size))) return;
-    if (const std::shared_ptr<const FarFile> far = directory_->find_far(file_.name().file_number))
-        return announce_content(*far, file_.layout(), offset, size);
-    if (!may_wait) return;
+    if (size == 0 || directory_->cache.announce(key_of(offset, size))) return false;
+    if (const std::shared_ptr<const FarFile> far = directory_->find_far(file_.name().file_number)) {
+        announce_content(*far, file_.layout(), offset, size);
+        return !far->is_cached(BlobLayout::page_offset(0) + offset, size);
+    }
+    if (!may_wait) return false;
     const auto descriptor = directory_->descriptors.open(path_);
-    if (!descriptor.ok()) return;  // read() reports it
+    if (!descriptor.ok()) return false;  // read() reports it
     const uint64_t table_page = offset / kBlobPageBytes / kHeadersPerTablePage;
     if (!directory_->cache.announce({number_, table_page, 0})) {
         const auto [first, count] = file_.tables_to_read(table_page, &directory_->cache);
@@ -150,6 +140,7 @@ void ColdBlob::announce(uint64_t offset, uint64_t size) const {
             ->begin_reading(file_.layout().table_page_offset(first), count * kBlobPageBytes);
     }
     (*descriptor)->begin_reading(BlobLayout::page_offset(0) + offset, size);
+    return false;
 }
 
 }  // namespace

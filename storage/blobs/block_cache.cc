@@ -21,9 +21,39 @@ uint32_t hash_of(const BlockCache::Key& key) {
     return static_cast<uint32_t>((mixed ^ mixed >> 32) * kOdd >> 32);
 }
 
+constexpr size_t kLine = 64;
+
+uint8_t* first_line_of(uint8_t* memory) {
+    return memory + (0 - reinterpret_cast<uintptr_t>(memory)) % kLine;
+}
+
+// Puts the counter of a shared_ptr into the line before its block, where announce() can prefetch
+// it. The memory of both is freed with the counter.
+template <typename T>
+struct InFront {
+    using value_type = T;
+    explicit InFront(uint8_t* all) : memory(all) {}
+    template <typename Other>
+    explicit(false) InFront(const InFront<Other>& other) : memory(other.memory) {}
+    T* allocate([[maybe_unused]] size_t count) const noexcept {
+        static_assert(sizeof(T) <= kLine);
+        GRAPE_DCHECK(count == 1);
+        return reinterpret_cast<T*>(first_line_of(memory));
+    }
+    void deallocate(T*, size_t) const noexcept { delete[] memory; }
+    bool operator==(const InFront&) const = default;
+
+    uint8_t* memory;
+};
+
 }  // namespace
 
 BlockCache::BlockCache(size_t bytes_max) : bytes_max_(bytes_max), entries_(kBlocksMin) {}
+
+std::shared_ptr<uint8_t[]> BlockCache::allocate(size_t size_bytes) {
+    auto* const memory = new uint8_t[size_bytes + 2 * kLine];
+    return {first_line_of(memory) + kLine, [](uint8_t*) {}, InFront<uint8_t>(memory)};
+}
 
 size_t BlockCache::resize(size_t bytes_max) noexcept {
     const base::MutexLock lock(mutex_);
@@ -77,6 +107,7 @@ bool BlockCache::announce(const Key& key) {
     const base::MutexLock lock(mutex_);
     const uint8_t* const block = entries_[place_of(key)].block.get();
     if (block != nullptr) {
+        base::system::prefetch(block - kLine);
         base::system::prefetch(block);
     } else if (key.pages != 0 && bytes() < bytes_max_ - bytes_max_ / kBlocksMin) {
         was_missed(key);

@@ -32,6 +32,8 @@ class BlockCache {
 
     explicit BlockCache(size_t bytes_max);
 
+    // Aligns the block to a cache line, because the codes in it are read in whole lines.
+    static std::shared_ptr<uint8_t[]> allocate(size_t size_bytes);
     // Returns the bytes that have left. From then on, the cache is part of a limit on memory.
     size_t resize(size_t bytes_max) noexcept GRAPE_EXCLUDES(mutex_);
     void clear() GRAPE_EXCLUDES(mutex_);
@@ -43,7 +45,7 @@ class BlockCache {
     bool announce(const Key& key) GRAPE_EXCLUDES(mutex_);
     // Whether table pages that are read ahead would displace no others.
     bool has_room_for_tables() const GRAPE_EXCLUDES(mutex_);
-    // Call this after a miss.
+    // Call this after a miss. The block must come from allocate().
     void offer(const Key& key, Block block, size_t size_bytes) GRAPE_EXCLUDES(mutex_);
     CacheCounts counts() const GRAPE_EXCLUDES(mutex_);
 

@@ -116,8 +116,7 @@ void PayloadFile::announce_block(uint32_t row, uint64_t bytes_max) const {
     const uint32_t first = static_cast<uint32_t>(after - fences_.begin() - 1) * kBlockEntries;
     const uint64_t at = entries_at_ + uint64_t{first} * kEntryBytes,
                    bytes = uint64_t{std::min(kBlockEntries, count_ - first)} * kEntryBytes;
-    if (!blob_->will_fetch(at, bytes)) return;  // announce_record() needs no round of its own
-    blob_->announce(at, bytes);
+    if (!blob_->announce(at, bytes)) return;  // announce_record() needs no round of its own
     const uint32_t begin = after[-1].begin,
                    end = after == fences_.end() ? entries_at_ : after->begin;
     if (begin < end && end <= entries_at_ && end - begin <= bytes_max)

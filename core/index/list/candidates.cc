@@ -173,12 +173,9 @@ Status Candidates::score(std::span<const Estimate> due, size_t count) {
         places_.emplace_back(place, &entry);
         vectors_.push_back(place.data->peek(place.position));
         if (vectors_.back() != nullptr) continue;
-        if (!reads_ahead_) {
-            place.data->announce(place.position);
-        } else if (!has_announced && place.data->will_fetch(place.position)) {
-            has_announced = true;
+        if (place.data->announce(place.position) && reads_ahead_ &&
+            !std::exchange(has_announced, true))
             GRAPE_TRY(announce(due));
-        }
     }
     const vector::ScoreBlock kernel = vector::score_block(shape.datatype, shape.distance);
     for (size_t i = 0; i < places_.size(); ++i) {

@@ -285,8 +285,8 @@ Result<CodeList> ListFile::parse(uint32_t partition, const Held& held) const {
     return *list;
 }
 
-void ListFile::announce(uint32_t partition) const {
-    blob_->announce(offsets_[partition], bytes_of(partition));
+bool ListFile::announce(uint32_t partition) const {
+    return blob_->announce(offsets_[partition], bytes_of(partition));
 }
 
 size_t ListFile::bytes_of(uint32_t partition) const {

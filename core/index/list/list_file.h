@@ -149,10 +149,7 @@ class ListFile {
     // The two steps of read(). The first does not touch the bytes if they are in memory.
     base::Status hold(uint32_t partition, Held& held) const;
     base::Result<CodeList> parse(uint32_t partition, const Held& held) const;
-    void announce(uint32_t partition) const;
-    bool will_fetch(uint32_t partition) const {
-        return blob_->will_fetch(offsets_[partition], bytes_of(partition));
-    }
+    bool announce(uint32_t partition) const;  // see Blob::announce()
     size_t bytes_of(uint32_t partition) const;
     base::Result<Centres> read_all_centres() const;
     // The size of the cell of an average vector, divided by that of an average cell.

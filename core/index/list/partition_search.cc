@@ -95,11 +95,8 @@ void PartitionWalk::sort_nearest(std::span<Near> all, std::span<const float> key
     std::ranges::sort(all.first(std::min(count, all.size())), {}, key_of);
 }
 
-void PartitionWalk::read_ahead(std::span<const Near> round, std::span<const float> keys,
-                               double ranks) const {
+void PartitionWalk::read_ahead(std::span<const float> keys, double ranks) const {
     constexpr uint64_t kBytesMax = 12u << 20;
-    const auto will_fetch = [this](const Near& each) { return index_.will_fetch(each.second); };
-    if (!std::ranges::any_of(round, will_fetch)) return;
     const uint64_t fitting = kBytesMax * index_.partitions() / index_.blob().content_bytes();
     const auto count = static_cast<size_t>(
         std::min(ranks, static_cast<double>(std::min<uint64_t>(fitting, keys.size()))));
@@ -108,8 +105,14 @@ void PartitionWalk::read_ahead(std::span<const Near> round, std::span<const floa
     for (const Near& each : std::span(all).first(count)) index_.announce(each.second);
 }
 
+bool PartitionWalk::announce(std::span<const Near> round) const {
+    bool will_fetch = false;
+    for (const Near& each : index_.is_cold() ? round : round.first(0))
+        will_fetch |= index_.announce(each.second);
+    return will_fetch;
+}
+
 Status PartitionWalk::scan_round(std::span<const Near> round) {
-    for (const Near& each : index_.is_cold() ? round : round.first(0)) index_.announce(each.second);
     ListFile::Held held, next;
     if (!round.empty()) GRAPE_TRY(index_.hold(round.front().second, next));
     for (const Near& each : round) {
@@ -237,8 +240,8 @@ Status search_partitions(const ListFile& index, const FlatQuery& query, const Fi
                 round.push_back(left[0]);
             ++rank;
         }
-        if (query.has_far_vectors)
-            walk.read_ahead(round, keys, ranks_ahead(curve, step, more_ranks, rank));
+        if (walk.announce(round) && query.has_far_vectors)
+            walk.read_ahead(keys, ranks_ahead(curve, step, more_ranks, rank));
         if (!round.empty()) GRAPE_TRY(walk.scan_round(round));
         round_max = std::min(std::max(2 * round_max, kFirstRound), kRoundMax);
     }

@@ -52,9 +52,11 @@ class PartitionWalk {
     }
     // Moves the nearest `count` to the front, in their order.
     static void sort_nearest(std::span<Near> all, std::span<const float> keys, size_t count);
-    // If this round needs a request to an archive, that also brings the nearest `ranks` partitions.
-    void read_ahead(std::span<const Near> round, std::span<const float> keys, double ranks) const;
-    // Reads these partitions together, and improves the bound.
+    // Lets these partitions be read together. Returns whether that needs a request to an archive.
+    bool announce(std::span<const Near> round) const;
+    // Lets that request also bring the nearest `ranks` partitions.
+    void read_ahead(std::span<const float> keys, double ranks) const;
+    // Scans these partitions, and improves the bound.
     base::Status scan_round(std::span<const Near> round);
     base::Status scan(const CodeList& list, uint32_t partition);
     // Whether any partition can be left out. `bound` is that of the candidates.

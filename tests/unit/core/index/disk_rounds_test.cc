@@ -20,9 +20,10 @@ class Disk final : public storage::Blob {
         used.insert({offset, size});
         return content_->read(offset, size);
     }
-    void announce(uint64_t offset, uint64_t size) const override {
+    bool announce(uint64_t offset, uint64_t size) const override {
         EXPECT_LE(offset + size, content_bytes());
         ranges.insert({offset, size});
+        return false;
     }
     bool waits_for_disk() const override { return is_slow; }
     void forget() {

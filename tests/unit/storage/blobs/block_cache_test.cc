@@ -44,7 +44,7 @@ TEST(BlockCache, does_not_keep_the_memory_of_blocks_that_another_thread_has_repl
     cache.resize(kBytes);
     const auto fill = [&](uint64_t blob) {
         for (uint64_t i = 0; i < 8 * kBytes / kBlockBytes; ++i) {
-            cache.offer({blob, i / 2, 1}, std::make_shared<uint8_t[]>(kBlockBytes), kBlockBytes);
+            cache.offer({blob, i / 2, 1}, BlockCache::allocate(kBlockBytes), kBlockBytes);
         }
     };
     test::MemoryWatch memory;
@@ -114,7 +114,7 @@ TEST(BlockCache, finds_exactly_the_blocks_that_it_counts) {
     };
     const BlockCache::Key hot = key_of(1001);
     const auto offer = [&](const BlockCache::Key& key) {
-        for (int i = 0; i < 2; ++i) cache.offer(key, BlockCache::Block(new uint8_t[1]()), 176);
+        for (int i = 0; i < 2; ++i) cache.offer(key, BlockCache::allocate(1), 176);
     };
     offer(hot);
     for (int round = 0; round < 3000; ++round) {
