@@ -4,6 +4,7 @@
 #include <cmath>
 #include <deque>
 #include <limits>
+#include <numeric>
 
 #include "core/index/recall_meter.h"
 #include "core/vector/convert.h"
@@ -14,8 +15,8 @@ namespace {
 using base::Result;
 using base::Status;
 
-enum class QueryKind : uint8_t { any, newest, blend, foreign };
-constexpr size_t kKinds = 4;
+enum class QueryKind : uint8_t { any, newest, blend, foreign, narrow };
+constexpr size_t kKinds = 5;
 
 struct Needs {
     std::vector<float> reaches, ranks;
@@ -23,16 +24,21 @@ struct Needs {
 
 // A query, which leaves out the rows that it was made from. With far vectors, the exact scores of
 // all probes would take tens of thousands of requests, so the best estimates count as results.
+// For a narrow query, the codes may rule out no vector at all. So it sees only a sample of a large
+// file, and has as many times fewer results.
 class Probe {
   public:
     Probe(const ListFile& index, const FindPlace& find, QueryKind kind,
           std::span<const float> values, std::array<uint32_t, 2> own, bool is_far)
         : kind_(kind),
+          step_(kind == QueryKind::narrow && !is_far ? index.entries() / kNarrowRows + 1 : 1),
           query_(encoded(index.space().shape(), values)),
           walk_(
               index, {query_.data(), &top_, nullptr, {}, is_far},
-              [&find, own](const Estimate& entry) -> Result<Place> {
-                  return entry.item == own[0] || entry.item == own[1] ? Place() : find(entry);
+              [&find, own, step = step_](const Estimate& entry) -> Result<Place> {
+                  const bool is_seen = entry.item * 0x9E3779B9u <= UINT32_MAX / step;
+                  return !is_seen || entry.item == own[0] || entry.item == own[1] ? Place()
+                                                                                  : find(entry);
               },
               is_far ? deviations_for(kDefaultRecall, 10) : kDeviations) {
         if (!is_far) walk_.candidates().keep_few();  // hundreds of probes exist at once
@@ -50,6 +56,7 @@ class Probe {
         PartitionWalk::sort_nearest(left, walk_.keys_of(values), 8);
         left.resize(std::min<size_t>(left.size(), 8));
         for (const PartitionWalk::Near& each : left) done_.push_back(each.second);
+        walk_.announce(left);
         return walk_.scan_round(left);
     }
     Status scan(const CodeList& list, uint32_t partition) {
@@ -81,6 +88,7 @@ class Probe {
 
   private:
     static constexpr double kDeviations = 3.5;
+    static constexpr uint32_t kNarrowRows = 32'768;
     static std::vector<PartitionWalk::Near> numbered(std::span<const float> values) {
         std::vector<PartitionWalk::Near> out;
         for (const float value : values) out.emplace_back(value, static_cast<uint32_t>(out.size()));
@@ -93,16 +101,61 @@ class Probe {
     }
 
     const QueryKind kind_;
+    const uint32_t step_;
     const std::vector<uint8_t> query_;
     const RowsAscending order_{};
-    TopK top_{10, order_};
+    TopK top_{std::max(10 / step_, 1u), order_};
     std::vector<uint32_t> done_;
     PartitionWalk walk_;
 };
 
-// The users of a recommender need not resemble its items, so products get other signs.
+// The users of a recommender need not resemble its items.
+bool has_any_queries(const FlatShape& shape) {
+    return shape.distance == vector::Distance::dot && !vector::is_byte(shape.datatype);
+}
+
+using Direction = std::vector<double>;
+
+double product(const Direction& a, const Direction& b) {
+    return std::inner_product(a.begin(), a.end(), b.begin(), 0.0);
+}
+
+void add_times(double times, const Direction& part, Direction& sum) {
+    for (size_t d = 0; d < sum.size(); ++d) sum[d] += times * part[d];
+}
+
+// Returns a unit vector that is orthogonal to `units`, or zeros.
+Direction unit_without(std::span<const Direction> units, Direction rest) {
+    for (const Direction& unit : units) add_times(-product(rest, unit), unit, rest);
+    const double length = std::sqrt(product(rest, rest));
+    for (double& value : rest) value = length > 1e-100 ? value / length : 0;
+    return rest;
+}
+
+// Partitions follow the directions in which the vectors vary most, and so help least with a query
+// that has none of them. Each round of this subspace iteration turns the units towards them.
+Result<std::vector<Direction>> wide_directions(const ListFile& index, const FindPlace& find,
+                                               std::span<const uint32_t> rows) {
+    std::vector<Direction> sample;
+    for (const uint32_t row : rows) {
+        GRAPE_ASSIGN(const std::vector<float> values, values_of(index.space(), find, row));
+        sample.emplace_back(values.begin(), values.end());
+    }
+    const size_t dim = index.space().dim();
+    std::vector<Direction> units = sample;
+    units.resize(std::min(rows.size(), dim) / 4);
+    for (int round = 0; round < 3; ++round) {
+        for (size_t i = 0; i < units.size(); ++i) {
+            Direction sum(dim);
+            for (const Direction& each : sample) add_times(product(each, units[i]), each, sum);
+            units[i] = unit_without(std::span(units).first(i), std::move(sum));
+        }
+    }
+    return units;
+}
+
 void blend(const FlatShape& shape, std::vector<float>& values, const std::vector<float>& other) {
-    const bool flips = shape.distance == vector::Distance::dot && !vector::is_byte(shape.datatype);
+    const bool flips = has_any_queries(shape);
     for (size_t d = 0; d < values.size(); ++d) {
         const float sign = flips && (d * 0x9E3779B9u >> 15 & 1) != 0 ? -1 : 1;
         values[d] = sign * (0.625F * values[d] + 0.375F * other[d]);
@@ -125,12 +178,20 @@ Result<ReachCurve> measure_reach(const ListFile& index, const FindPlace& find,
             is_far = true;
         }
     }
+    GRAPE_ASSIGN(
+        const auto wide,
+        wide_directions(index, find, has_any_queries(shape) ? any_rows : any_rows.first(0)));
     std::deque<Probe> probes;
     const auto add = [&](QueryKind kind, uint32_t row, uint32_t second) -> Status {
         GRAPE_ASSIGN(std::vector<float> values, values_of(index.space(), find, row));
         if (kind == QueryKind::blend) {
             GRAPE_ASSIGN(const std::vector<float> other, values_of(index.space(), find, second));
             blend(shape, values, other);
+        }
+        if (kind == QueryKind::narrow) {
+            std::ranges::transform(unit_without(wide, {values.begin(), values.end()}),
+                                   values.begin(),
+                                   [](double each) { return static_cast<float>(each); });
         }
         // Such queries are exact, and would need a score of each vector.
         if (std::ranges::count(values, 0.0F) == std::ssize(values)) return {};
@@ -141,6 +202,8 @@ Result<ReachCurve> measure_reach(const ListFile& index, const FindPlace& find,
         GRAPE_TRY(add(QueryKind::any, any_rows[i], any_rows[i]));
         GRAPE_TRY(add(QueryKind::foreign, any_rows[i], any_rows[i]));
         GRAPE_TRY(add(QueryKind::blend, any_rows[i], any_rows[(i * 29 + 17) % any_rows.size()]));
+        if (!wide.empty() && i < any_rows.size() / 2)
+            GRAPE_TRY(add(QueryKind::narrow, any_rows[i], any_rows[i]));
     }
     // A single odd vector must not decide.
     const QueryKind of_new =
