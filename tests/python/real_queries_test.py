@@ -93,3 +93,21 @@ def test_checks_keep_the_filter_and_are_quiet_if_the_aim_is_met(data, warnings):
         info = search_until(points, queries, lambda info: info.get("checked_queries", 0) >= 40,
                             filter=grapedb.Field("group") == 3)
     assert info["checked_recall"] == 1 and not warnings
+
+
+@pytest.mark.parametrize(("index", "wide", "times"), [
+    ("graph", 1, 100), ("graph", 1, 1000), ("graph", 3, 10), ("partitions", 1, 20), ("partitions", 5, 10)])
+def test_dot_finds_results_for_queries_that_ignore_the_widest_dimensions(index, wide, times):
+    count = 17_000  # enough for partitions
+    dice = np.random.default_rng(int(os.environ["GRAPE_SEED"]))
+    vectors, queries = (dice.standard_normal((rows, 48), np.float32) + 0.25 for rows in (count, 100))
+    vectors[:, :wide] *= times
+    queries[:, :wide] = 0
+    with grapedb.open("db") as db:
+        points = db.create_collection("c", dim=48, distance="dot", vector_index=index)
+        points.create_index("half", "integer")
+        points.upsert(range(count), vectors, [{"half": 2 * i // count} for i in range(count)])
+        db.optimize()
+        assert points.explain(query=queries[0])["stage"]["method"] == index
+        assert recall(points, vectors, queries, 10) >= 0.93
+        assert recall(points, vectors[:count // 2], queries, 10, filter=grapedb.Field("half") == 0) >= 0.93

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <functional>
 
 #include "core/index/dense/planner.h"
@@ -45,7 +46,10 @@ class Search : public Planner {
             if (next == Method::scan) return false;
             tried_ |= 1u << static_cast<unsigned>(next);
             const base::Result<bool> found = try_way(next);
-            if (found.ok() && *found) return true;
+            if (found.ok() && *found) {
+                if (next == Method::rows || !is_unguided()) return true;
+                tried_ = ~(1u << static_cast<unsigned>(Method::rows));
+            }
             if (source_.vectors.parts().is_damaged()) source_.has_met_damage = true;
             // Damage to a vector comes again with an exact way.
             if (!found.ok() &&
@@ -67,6 +71,7 @@ class Search : public Planner {
     bool has_enough() const {
         return query_.has_threshold || top_.size() >= std::min(wanted(), matching());
     }
+    bool is_unguided() const;
     // Returns false if results may be incomplete.
     base::Result<bool> try_way(Method way);
     base::Status search_lists();
@@ -137,6 +142,22 @@ base::Status Search::search_rows(std::span<const uint32_t> rows) {
     return score_rows(rows, std::identity(), [&](size_t i, std::optional<float> key) {
         return key && *key <= top_.bound() ? offer(query, {*key, rows[i]}) : base::Status();
     });
+}
+
+// Codes, links and cells follow the directions in which the vectors vary most. With the dot
+// product, a query can ignore just these. Its best result then stands out less than that of a
+// random query, which is over three deviations. With few dimensions, no result can do that, and a
+// narrow filter may select a region with any scores.
+bool Search::is_unguided() const {
+    if (source_.shape.distance != vector::Distance::dot || indexes_.graph == nullptr ||
+        query_.effort.ef != 0)
+        return false;
+    const double share = static_cast<double>(matching()) / static_cast<double>(indexes_.current);
+    const double deviations =
+        std::min(2.5, std::sqrt(source_.shape.dim) / 2.2) * std::clamp(3 * share, 0.2, 1.0);
+    float best = top_.bound();
+    for (const Candidate& each : top_.unordered()) best = std::min(best, each.key);
+    return indexes_.graph->scale().is_near_mean(query_.vector.data(), best, deviations);
 }
 
 base::Result<bool> Search::try_way(Method way) {

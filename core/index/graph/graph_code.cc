@@ -5,6 +5,7 @@
 #include <cstring>
 #include <limits>
 
+#include "core/base/check.h"
 #include "core/vector/codes/code_encode.h"
 #include "core/vector/codes/wide_codes.h"
 #include "core/vector/convert.h"
@@ -119,7 +120,8 @@ void CodeScale::prepare(const uint8_t* stored, std::span<float> out) const {
 
 CodeScale CodeScale::train(const GraphShape& shape, base::Bytes sample, float norm_max,
                            float width) {
-    if (shape.has_exact_codes()) return {shape, {1, 0, 0, std::vector<float>(shape.dim)}};
+    if (shape.has_exact_codes() && shape.distance != Distance::dot)
+        return {shape, {1, 0, 0, std::vector<float>(shape.dim)}};
     const CodeScale plain(shape, {});
     const size_t dim = shape.dim;
     const size_t count = std::min(sample.size() / shape.row_bytes(), kSampleValuesMax / dim + 1);
@@ -141,6 +143,12 @@ CodeScale CodeScale::train(const GraphShape& shape, base::Bytes sample, float no
             value = std::min(std::fabs(value - out.centres[d]), kLargest);
         }
     }
+    if (shape.distance == Distance::dot) {
+        out.norm_max = norm_max;
+        // Results are long vectors. Against their rounding errors, a short query says little.
+        out.query_norm = to_float((norm_sum / static_cast<double>(count) + norm_max) / 2);
+    }
+    if (shape.has_floats) return {shape, std::move(out)};
     float held = to_float(double{quantile(values, kHeldShare)} * width);
     if (shape.distance == Distance::dot) {
         // The values of the extra dimensions (see split()) lie between 0 and about norm_max /
@@ -149,9 +157,6 @@ CodeScale CodeScale::train(const GraphShape& shape, base::Bytes sample, float no
         const auto shares = static_cast<double>(shape.code_dims() - dim);
         held = std::max(held, to_float(norm_max / std::sqrt(shares) / 2));
         std::fill(out.centres.begin() + static_cast<std::ptrdiff_t>(dim), out.centres.end(), held);
-        out.norm_max = norm_max;
-        // Results are long vectors. Against their rounding errors, a short query says little.
-        out.query_norm = to_float((norm_sum / static_cast<double>(count) + norm_max) / 2);
     }
     out.step = std::clamp(held / kMiddle, kSmallest, kLargest);
     return CodeScale(shape, std::move(out));
@@ -223,14 +228,30 @@ CodeScale::QueryFacts CodeScale::encode_query(const void* query, uint8_t* code,
         return {};
     }
     scratch.resize(shape_.code_dims());
-    const std::span<float> values(scratch.data(), shape_.dim);
-    if (vector::is_byte(shape_.datatype)) {
-        prepare(static_cast<const uint8_t*>(query), values);
-    } else {
-        std::memcpy(values.data(), query, values.size_bytes());
-        rotate(values);
-    }
+    prepare_query(query, {scratch.data(), shape_.dim});
     return finish_query(scratch, code);
+}
+
+void CodeScale::prepare_query(const void* query, std::span<float> out) const {
+    if (vector::is_byte(shape_.datatype)) return prepare(static_cast<const uint8_t*>(query), out);
+    std::memcpy(out.data(), query, out.size_bytes());
+    rotate(out);
+}
+
+bool CodeScale::is_near_mean(const void* query, float key, double deviations) const {
+    GRAPE_DCHECK(shape_.distance == Distance::dot);
+    std::vector<float> values(shape_.dim);
+    prepare_query(query, values);
+    double product = 0, own = 0, centre = 0;
+    for (uint32_t d = 0; d < shape_.dim; ++d) {
+        const double value = values[d], mean = parameters_.centres[d];
+        product += value * mean;
+        own += value * value;
+        centre += mean * mean;
+    }
+    const double length = 2.0 * parameters_.query_norm - parameters_.norm_max;  // the mean
+    const double variance = std::max(0.0, length * length - centre) / shape_.dim;
+    return std::fabs(key + product) < deviations * std::sqrt(own * variance);
 }
 
 // `rotated` has room for the extra dimensions.

@@ -66,7 +66,7 @@ class CodeScale {
     struct Parameters {
         float step = 1;
         float norm_max = 0;          // dot: length of the longest vector
-        float query_norm = 0;        // dot: length to which queries are scaled
+        float query_norm = 0;        // dot: of scaled queries; between the mean and norm_max
         std::vector<float> centres;  // code_dims() values, which map to the middle of a code
     };
     // Converts exact keys to code distances for one query; see reach().
@@ -92,6 +92,9 @@ class CodeScale {
     double link_weight(const uint8_t* code) const;
     // `query` must come from vector::encode_query().
     QueryFacts encode_query(const void* query, uint8_t* code, std::vector<float>& scratch) const;
+    // With the dot product: whether a vector with this key lies within so many usual deviations of
+    // a dimension from the mean of all vectors, in the direction of the query.
+    bool is_near_mean(const void* query, float key, double deviations) const;
     // Returns a code distance that vectors with this exact key, or a nearer one, rarely exceed:
     // about one in a thousand does.
     double reach(float key, const QueryFacts& facts) const;
@@ -104,6 +107,7 @@ class CodeScale {
   private:
     void copy_bits(const void* vector, uint8_t* code) const;
     void put_code(std::span<const float> values, uint8_t* code) const;
+    void prepare_query(const void* query, std::span<float> out) const;
     QueryFacts finish_query(std::vector<float>& rotated, uint8_t* code) const;
     double float_reach(float key) const;
     void rotate(std::span<float> values) const;

@@ -112,7 +112,7 @@ base::Result<graph::CodeScale> choose_scale(const DistinctVectors& vectors,
         if (is_fine) return scale;
     }
     shape.has_floats = true;
-    return graph::CodeScale::train(shape, {}, 0);
+    return graph::train_scale(shape, vectors.size(), vectors.read);
 }
 
 }  // namespace grape::index::recall
