@@ -59,6 +59,12 @@ else
     if glibc != '' and glibc.to_int() >= 36
       elf_args += cpp.get_supported_link_arguments('-Wl,-z,pack-relative-relocs')
     endif
+    # Templates give many functions the same code, which mold merges. The library compares no addresses of functions.
+    # glibc refuses the packed relocations of mold 1.10, which Debian 12 has.
+    mold = find_program('ld.mold', required: false, version: '>=2.40')
+    if mold.found() and cpp.get_id() == 'gcc' and not meson.is_cross_build()
+      elf_args += ['-fuse-ld=mold', '-Wl,--icf=all', '-ffunction-sections']
+    endif
   endif
   shared_grape += {'link_args': elf_args, 'link_depends': files('grape.map')}
 endif

@@ -212,6 +212,8 @@ run_on_macos() {
 
 run_on_edge() {
     local bytes
+    from_conda mold linux-64 mold=2.40.4
+    PATH=$KITS/mold/bin:$PATH
     configure edge gcc "${RELEASE[@]}" -Dprofile=edge -Dportable_tests=true -Dcommand=disabled
     build edge
     python3 -B tests/conformance/run.py capi/include/grape/grape.h "$BUILD/edge/tests/portable/conformance_c" \
