@@ -48,5 +48,6 @@ install_data('../../../docs/changes.md', '../../../docs/embeddings.md', '../../.
   '../../../docs/requests.md', '../../../docs/rest.md', '../../../docs/search.md', '../../../docs/transactions.md',
   '../../../docs/embeddings-reference.md', '../../../docs/import-reference.md', '../../../docs/search-reference.md',
   '../../../docs/archive-reference.md', '../../../docs/sqlite-reference.md',
+  '../../../docs/filters-reference.md', '../../../docs/phones-reference.md', '../../../docs/reliability-reference.md',
   '../../../docs/phones.md', '../../../docs/sqlite.md', '../../../docs/url.md',
   install_dir: package_dir / 'docs', install_tag: 'python-runtime')
