@@ -14,8 +14,8 @@ import sys
 CLASSES = ("Database", "Collection", "Transaction", "Connection")
 # Methods of Connection that wait.
 WAITING = {"send", "read", "read_flat", "search", "call"}
-# Other packages read these streams, and cannot wait for them.
-NOT_ASYNC = {"__arrow_c_stream__", "scan"}
+# Other packages call these, and cannot await them.
+NOT_ASYNC = {"__arrow_c_stream__"}
 RENAMED = {"__enter__": "__aenter__", "__exit__": "__aexit__", "Iterator": "AsyncIterator",
            **{name: "Async" + name for name in CLASSES}}
 

@@ -146,6 +146,6 @@ def test_both_kinds_of_classes_have_the_same_methods():
     for name in ("Database", "Collection", "Transaction"):
         plain, other = getattr(grapedb, name), getattr(grapedb, "Async" + name)
         for method, function in inspect.getmembers(plain, inspect.isfunction):
-            if method not in ("__enter__", "__exit__", "__arrow_c_stream__", "scan"):  # their callers cannot await
+            if method not in ("__enter__", "__exit__", "__arrow_c_stream__"):  # their callers cannot await
                 wanted = list(inspect.signature(function).parameters)
                 assert list(inspect.signature(getattr(other, method)).parameters) == wanted, method

@@ -41,3 +41,17 @@ def test_calls_wait_neither_for_each_other_nor_for_the_default_executor(db):  # 
 
     gate = Gate()
     asyncio.run(use())
+
+
+def test_an_awaited_stream_shows_the_state_of_its_start(db):  # noqa: F811
+    async def use():
+        many = await db.create_collection("many", dim=2)
+        await many.upsert(range(count), [[1, 0]] * count, [{"x": i} for i in range(count)])
+        stream = await many.scan(grapedb.Field("x") >= 5)
+        await many.delete(grapedb.Field("x") >= 10)
+        async with db.transaction() as transaction:
+            assert (await transaction.collection("many").scan()).read_all().num_rows == 10
+        return await asyncio.to_thread(stream.read_all)
+
+    count = 30_000
+    assert sorted(asyncio.run(use())["x"].to_pylist()) == list(range(5, count))

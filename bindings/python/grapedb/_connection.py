@@ -25,6 +25,7 @@ from .results import Points
 
 P = ParamSpec("P")
 R = TypeVar("R")
+C = TypeVar("C", bound="_Connection")
 
 _LOG_LEVELS = {1: logging.ERROR, 2: logging.WARNING, 3: logging.INFO, 4: logging.DEBUG}
 _WAITING_MAX = 1_000_000
@@ -139,7 +140,13 @@ class _Connection:
 
     def for_transaction(self) -> Self:
         """Returns a connection that never opens the database again, because ids of transactions belong to a handle."""
-        fixed = type(self)(None)
+        return self._share_with(type(self)(None))
+
+    def for_stream(self) -> Connection:
+        """Like `for_transaction()`, but its calls block, because the readers of a stream cannot await them."""
+        return self._share_with(Connection(None))
+
+    def _share_with(self, fixed: C) -> C:
         fixed.native, fixed.embedders = self.native, self.embedders
         return fixed
 

@@ -242,7 +242,6 @@ def _pages(read: Callable[[Mapping[str, Any]], Buffer], pager: Pager) -> Iterato
 @contextlib.contextmanager
 def _one_state(connection: Connection) -> Iterator[Callable[[Mapping[str, Any]], Buffer]]:
     """Gives a function that reads pages in a new transaction."""
-    connection = connection.for_transaction()
     begin = {"begin_transaction": {"read_only": True, "timeout_ms": _STREAM_TIMEOUT_MS}}
     transaction = connection.send(begin)["transaction"]
     try:
@@ -274,6 +273,6 @@ def _schema_and_batches(connection: Connection, members: Mapping[str, Any]) -> I
 
 
 def stream(connection: Connection, members: Mapping[str, Any]) -> Any:
-    """Returns a RecordBatchReader. `members` are those of the request scroll_points."""
+    """Returns a RecordBatchReader. `connection` is from `for_stream()`, and `members` are those of scroll_points."""
     batches = _schema_and_batches(connection, members)
     return frames.need("pyarrow").RecordBatchReader.from_batches(next(batches), batches)

@@ -139,7 +139,8 @@ class Collection(_CollectionWrites):
         one state of the collection. Outside a transaction it needs little memory, and must be read within an hour."""
         if self._transaction is not None:  # Later pages would show its own writes.
             return self.to_arrow(filter, payload=payload, vectors=vectors).to_reader()
-        return scans.stream(self._connection, scans.members(self.name, filter, payload, vectors))
+        members = scans.members(self.name, filter, payload, vectors)
+        return self._connection.call(scans.stream, self._connection.for_stream(), members)
 
     def __arrow_c_stream__(self, requested_schema: object = None) -> Any:
         """Lets DuckDB and polars read the ids and payloads."""
