@@ -11,6 +11,7 @@ import tempfile
 import threading
 import time
 from pathlib import Path
+from urllib.parse import quote
 
 import grapedb
 import pytest
@@ -33,7 +34,7 @@ def live(node):
         return node.send(method, path, body).result
 
     out = {"aliases": sorted(sorted(each.items()) for each in ask("GET", "/aliases")["aliases"])}
-    for name in (each["name"] for each in ask("GET", "/collections")["collections"]):
+    for name in (quote(each["name"]) for each in ask("GET", "/collections")["collections"]):
         page = ask("POST", f"/collections/{name}/points/scroll", {"limit": 100000, "with_vector": True})
         out[name] = page["points"], sorted(ask("GET", f"/collections/{name}")["payload_schema"])
     return out
@@ -159,6 +160,12 @@ def test_a_wrong_deletion_is_undone_while_it_runs(folder, store, is_cluster):
         other = {"location": f"{store.address}?endpoint=http://127.0.0.1:1&cache={folder}/cache"}
         assert node.send("PUT", "/collections/c/snapshots/recover", other).status in (200, 400)
         assert node.count() == 50 and not os.path.exists("cache")
+        wanted = wait_for_archive(node, store.address)
+        assert node.send("DELETE", "/collections/c").result
+        wait_for_archive(node, store.address)
+        words = "restore", store.address, url_of(node), "--collection", "c"
+        grape(*words, *grape(*words, code=3).partition("the last one that has it is ")[2].split())
+        assert live(node) == wanted
 
 
 @pytest.mark.parametrize("hangs", [False, True], ids=["refusing", "hanging"])

@@ -118,3 +118,28 @@ def test_missing_points_return_and_later_writes_stay():
         for wrong in (["--missing", "--replace"], ["--where", "n = 1"], ["--missing", "--as", "other"]):
             grape(*restore, *wrong, code=2)
         assert db.collections() == ["c"]
+
+
+@pytest.mark.parametrize("has_gap", [False, True], ids=["whole", "gap"])
+def test_the_error_names_the_last_moment_of_a_deleted_collection(has_gap):
+    with grapedb.open("db", archive="archive") as db:
+        add(db, 0, 5)
+    with grapedb.open("db", archive=None if has_gap else "archive") as db:
+        add(db, 5, 5)
+        add(db, 10, 5)
+        time.sleep(0.3)
+    with grapedb.open("db", archive="archive") as db:
+        db.flush()
+        for first in range(20, 40):
+            add(db, first, 1)
+        state = content(db)
+        time.sleep(0.003)
+        db.delete_collection("c")
+        add(db, 0, 5, name="other")
+    assert len(spans("archive")) == 1 + has_gap
+    for target in ("new", "db"):
+        restore = ("restore", "archive", target, "--collection", "c")
+        grape(*restore, *grape(*restore, code=3).partition("the last one that has it is ")[2].split())
+        with grapedb.open(target) as db:
+            assert content(db) == state
+    assert "choose another one" in grape("restore", "archive", "db", "--collection", "never", code=3)

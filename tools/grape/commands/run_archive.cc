@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "core/base/system/files.h"
+#include "tools/grape/commands/last_moment.h"
 #include "tools/grape/commands/missing_points.h"
 #include "tools/grape/commands/run.h"
 #include "tools/grape/input/qdrant_server.h"
@@ -76,10 +77,44 @@ void take_over(const syntax::Arguments& arguments) {
     must_succeed(database.close());
 }
 
-support::Failure no_collection(const std::string& name) {
+Result<Database> open_moment(const std::string& moment) {
+    OpenOptions options;
+    options.read_only = true;
+    options.key = requests::database_key();
+    return Database::open(moment, options);
+}
+
+bool has_collection(const Database& source, const std::string& name) {
+    const Buffer reply =
+        requests::must(source.request_json(requests::request_text("collection_exists", name)));
+    return support::Json::result_of(reply.view())["exists"].boolean();
+}
+
+bool is_named(const support::Json& collection, const std::string& name) {
+    return collection["name"].text() == name ||
+           std::ranges::count(collection["aliases"].elements(), name, &support::Json::text) != 0;
+}
+
+support::Failure no_collection(const syntax::Arguments& arguments, const support::Json& report) {
+    const std::string name = arguments.text("collection");
+    const auto has = [&](const std::string& time) {
+        const std::string moment = with_parameter(arguments.text("ARCHIVE"), "at", time);
+        if (!report["cluster"].boolean())
+            return has_collection(requests::must(open_moment(moment)), name);
+        const Buffer then =
+            requests::must(Database::describe_archive(moment, false, requests::database_key()));
+        return std::ranges::any_of(support::Json::of(then.view())["collections"].elements(),
+                                   [&](const support::Json& each) { return is_named(each, name); });
+    };
+    std::string advice = "choose another one with --at";
+    try {
+        if (const auto last = find_last_moment(report, has))
+            advice = "the last one that has it is --at " + *last;
+    } catch (const support::Failure&) {
+        advice += ", from `grape archive list`";  // an older moment cannot be read
+    }
     return {support::Exit::not_found,
-            support::cat("the archive has no collection '", name,
-                         "' at that moment; choose another one with --at"),
+            support::cat("the archive has no collection '", name, "' at that moment; ", advice),
             GRAPE_E_NOT_FOUND};
 }
 
@@ -87,12 +122,8 @@ void restore_as(const syntax::Arguments& arguments, requests::Session& session,
                 const support::Json& report, const std::string& moment, const std::string& to) {
     const std::string from = arguments.text("collection");
     if (!requests::is_url(arguments.text("DATABASE"))) {
-        const Status restored =
-            session.database().restore_collection(moment, from, to, requests::database_key());
-        if (!restored && restored.error().detail == GRAPE_DETAIL_COLLECTION &&
-            restored.error().status == GRAPE_E_NOT_FOUND)
-            throw no_collection(from);
-        return must_succeed(restored);
+        return must_succeed(
+            session.database().restore_collection(moment, from, to, requests::database_key()));
     }
     // The server has another working directory.
     const std::string location =
@@ -199,11 +230,6 @@ size_t merge_to_new(const syntax::Arguments& arguments, const std::string& momen
     return count;
 }
 
-bool is_named(const support::Json& collection, const std::string& name) {
-    return collection["name"].text() == name ||
-           std::ranges::count(collection["aliases"].elements(), name, &support::Json::text) != 0;
-}
-
 support::Exit restore_cluster(const syntax::Arguments& arguments, const support::Json& report,
                               bool exists, support::Output& out) {
     refuse_unless(!arguments.has("take-over"), "--take-over: a new cluster needs a new archive");
@@ -233,8 +259,7 @@ support::Exit restore_cluster(const syntax::Arguments& arguments, const support:
         if (each["complete"].boolean()) names.push_back(each["name"].text());
         ++wanted;
     }
-    if (arguments.has("collection") && wanted == 0)
-        throw no_collection(arguments.text("collection"));
+    if (arguments.has("collection") && wanted == 0) throw no_collection(arguments, report);
     if (arguments.has("collection")) names = {arguments.text("collection")};
     const auto missing = exists ? copy_into(arguments, report, moment) : std::nullopt;
     if (!exists) count = merge_to_new(arguments, moment, names, warn);
@@ -302,10 +327,9 @@ support::Exit run_restore(const syntax::Arguments& arguments, support::Output& o
     if (report["cluster"].boolean()) return restore_cluster(arguments, report, exists, out);
     refuse_unless(!arguments.has("take-over") || !arguments.has("collection"),
                   "--take-over: needs the whole database, and not --collection");
-    OpenOptions options;
-    options.read_only = true;
-    options.key = requests::database_key();
-    Database source = requests::must(Database::open(chosen_moment(arguments), options));
+    Database source = requests::must(open_moment(chosen_moment(arguments)));
+    if (arguments.has("collection") && !has_collection(source, arguments.text("collection")))
+        throw no_collection(arguments, report);
     const Health health = requests::must(source.health());
     const uint64_t commit = support::Json::of(health.report.view())["archive"]["commit"].number();
     std::optional<uint64_t> missing;
