@@ -111,3 +111,15 @@ def test_dot_finds_results_for_queries_that_ignore_the_widest_dimensions(index, 
         assert points.explain(query=queries[0])["stage"]["method"] == index
         assert recall(points, vectors, queries, 10) >= 0.93
         assert recall(points, vectors[:count // 2], queries, 10, filter=grapedb.Field("half") == 0) >= 0.93
+
+
+def test_dot_uses_the_graph_for_vectors_in_a_narrow_cone():
+    """With the least effort, a search in the graph misses some results, and a scan none."""
+    dice = np.random.default_rng(int(os.environ["GRAPE_SEED"]))
+    vectors, queries = unit(dice.random((COUNT, 32))), unit(dice.random((200, 32)))
+    with grapedb.open("db") as db:
+        points = db.create_collection("c", dim=32, distance="dot")
+        points.upsert(range(COUNT), vectors)
+        db.optimize()
+        assert recall(points, vectors, queries, 10) >= 0.97
+        assert recall(points, vectors, queries, 10, recall=0.8) < 0.995
