@@ -5,6 +5,7 @@ import asyncio
 import grapedb
 import pyarrow as pa
 import pytest
+from grapedb._connection import Connection
 
 from aio_test import Gate, db  # noqa: F401 (a fixture)
 
@@ -55,3 +56,17 @@ def test_an_awaited_stream_shows_the_state_of_its_start(db):  # noqa: F811
 
     count = 30_000
     assert sorted(asyncio.run(use())["x"].to_pylist()) == list(range(5, count))
+
+
+def test_a_cancelled_scan_ends_its_transaction(db, monkeypatch):  # noqa: F811
+    def send(connection, message):
+        reply = plain_send(connection, message)
+        sent.append(next(iter(message)))
+        if "begin_transaction" in message:
+            gate()
+        return reply
+
+    gate, sent, plain_send = Gate(), [], Connection.send
+    monkeypatch.setattr(Connection, "send", send)
+    gate.cancel(db.collection("words").scan())
+    assert sent == ["begin_transaction", "rollback_transaction"]

@@ -15,7 +15,7 @@ import numpy.typing as npt
 
 from . import _frames as frames
 from . import _replies as replies
-from ._native import COLUMNS, Buffer, read_page_as_buffers, read_page_as_lists, take_texts
+from ._native import COLUMNS, Buffer, call_with_stop, make_stop, read_page_as_buffers, read_page_as_lists, take_texts
 from ._searches import parts
 from ._types import PayloadSelection, VectorSelection
 from .errors import Error, InvalidError, LimitError, NoMemoryError
@@ -248,7 +248,8 @@ def _one_state(connection: Connection) -> Iterator[Callable[[Mapping[str, Any]],
         yield lambda page: connection.read({"scroll_points": page, "transaction": transaction}, COLUMNS)
     finally:
         with contextlib.suppress(Error):  # The database may be closed.
-            connection.send({"rollback_transaction": {}, "transaction": transaction})
+            rollback = {"rollback_transaction": {}, "transaction": transaction}
+            call_with_stop(make_stop(), lambda: connection.send(rollback))  # also for a cancelled caller
 
 
 def _schema_and_batches(connection: Connection, members: Mapping[str, Any]) -> Iterator[Any]:
