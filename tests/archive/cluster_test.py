@@ -164,7 +164,7 @@ def test_a_wrong_deletion_is_undone_while_it_runs(folder, store, is_cluster):
         assert node.send("DELETE", "/collections/c").result
         wait_for_archive(node, store.address)
         words = "restore", store.address, url_of(node), "--collection", "c"
-        grape(*words, *grape(*words, code=3).partition("the last one that has it is ")[2].split())
+        grape(*words, *grape(*words, code=3).partition("it existed until ")[2].split())
         assert live(node) == wanted
 
 

@@ -139,7 +139,7 @@ def test_the_error_names_the_last_moment_of_a_deleted_collection(has_gap):
     assert len(spans("archive")) == 1 + has_gap
     for target in ("new", "db"):
         restore = ("restore", "archive", target, "--collection", "c")
-        grape(*restore, *grape(*restore, code=3).partition("the last one that has it is ")[2].split())
+        grape(*restore, *grape(*restore, code=3).partition("it existed until ")[2].split())
         with grapedb.open(target) as db:
             assert content(db) == state
     assert "choose another one" in grape("restore", "archive", "db", "--collection", "never", code=3)

@@ -109,7 +109,7 @@ support::Failure no_collection(const syntax::Arguments& arguments, const support
     std::string advice = "choose another one with --at";
     try {
         if (const auto last = find_last_moment(report, has))
-            advice = "the last one that has it is --at " + *last;
+            advice = "it existed until --at " + *last;
     } catch (const support::Failure&) {
         advice += ", from `grape archive list`";  // an older moment cannot be read
     }
