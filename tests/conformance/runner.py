@@ -35,6 +35,7 @@ UNCALLED = {
                                                     ("to_arrow", "tables"), ("to_pandas", "tables"),
                                                     ("set_payloads", "tables")]},
     "Collection.scan": "is made of other requests; tests/python/scans_test.py tests it",
+    "AsyncCollection.scan": "is made of other requests; tests/python/awaited_test.py tests it",
     "Filter.__eq__": "compares filters without a database",
     "async_qdrant_client": "has the methods of the package qdrant-client",
     "qdrant_client": "has the methods of the package qdrant-client",
