@@ -64,7 +64,6 @@ const OPEN_OPTIONS = {
 } as const;
 
 export type HealthLevel = 'healthy' | 'warning' | 'critical';
-type HealthCheck = { level: HealthLevel; message: string };
 
 /** The result of `Database.health()`. docs/reliability.md describes it. */
 export interface Health {
@@ -72,8 +71,8 @@ export interface Health {
   level: HealthLevel;
   /** For example `'ready'`. */
   state: string;
-  checks: Record<'store' | 'background' | 'memory' | 'disk', HealthCheck>
-    & Partial<Record<'search' | 'archive' | 'cluster', HealthCheck>>;
+  checks: Record<'store' | 'background' | 'memory' | 'disk', { level: HealthLevel; message: string }>
+    & Partial<Record<'search' | 'archive' | 'cluster', { level: HealthLevel; message: string }>>;
   /** The upper bounds of the buckets in `counts`, in microseconds. The last bucket has no bound. */
   latency_bounds_us: number[];
   /** Histograms of the durations of requests. */
