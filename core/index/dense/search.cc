@@ -144,10 +144,10 @@ base::Status Search::search_rows(std::span<const uint32_t> rows) {
     });
 }
 
-// Codes, links and cells follow the directions in which the vectors vary most. With the dot
-// product, a query can ignore just these. Its best result then stands out less than that of a
-// random query, which is over three deviations. With few dimensions, no result can do that, and a
-// narrow filter may select a region with any scores.
+// Whether the query ignores the directions in which the vectors vary most, which alone shape codes,
+// links and cells. The sign is a best score near the mean: that of a random query lies over three
+// deviations above it. The limit is lower for few dimensions, where no score gets that far, and for
+// a narrow filter, which may select a region with average scores.
 bool Search::is_unguided() const {
     if (source_.shape.distance != vector::Distance::dot || indexes_.graph == nullptr ||
         query_.effort.ef != 0)

@@ -251,7 +251,7 @@ bool CodeScale::is_near_mean(const void* query, float key, double deviations) co
     }
     // Vectors of similar lengths hardly vary along their mean.
     if (centre > 0) own = std::max(0.0, own - product * product / centre);
-    // The mean length. For a graph of version 0.3, this is too low.
+    // The mean length of the vectors, from train(). For a graph of version 0.3, it is too low.
     const double length = std::max(0.0, 2.0 * parameters_.query_norm - parameters_.norm_max);
     const double variance = std::max(0.0, length * length - centre) / shape_.dim;
     return std::fabs(key + product) < deviations * std::sqrt(own * variance);

@@ -66,7 +66,7 @@ class CodeScale {
     struct Parameters {
         float step = 1;
         float norm_max = 0;          // dot: length of the longest vector
-        float query_norm = 0;        // dot: of scaled queries; between the mean and norm_max
+        float query_norm = 0;        // dot: length to which queries are scaled
         std::vector<float> centres;  // code_dims() values, which map to the middle of a code
     };
     // Converts exact keys to code distances for one query; see reach().
@@ -92,8 +92,8 @@ class CodeScale {
     double link_weight(const uint8_t* code) const;
     // `query` must come from vector::encode_query().
     QueryFacts encode_query(const void* query, uint8_t* code, std::vector<float>& scratch) const;
-    // With the dot product: whether a vector with this key lies within so many usual deviations of
-    // a dimension from the mean of all vectors, in the direction of the query.
+    // With the dot product: whether `key` differs from the query's key for the mean vector by less
+    // than `deviations` times the standard deviation that keys have for a random query.
     bool is_near_mean(const void* query, float key, double deviations) const;
     // Returns a code distance that vectors with this exact key, or a nearer one, rarely exceed:
     // about one in a thousand does.

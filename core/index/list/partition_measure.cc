@@ -24,8 +24,8 @@ struct Needs {
 
 // A query, which leaves out the rows that it was made from. With far vectors, the exact scores of
 // all probes would take tens of thousands of requests, so the best estimates count as results.
-// For a narrow query, the codes may rule out no vector at all. So it sees only a sample of a large
-// file, and has as many times fewer results.
+// A narrow query lacks the wide_directions(), so the codes may rule out no vector for it. In a
+// large file, it therefore sees only one row in `step_`, and wants that share of the results.
 class Probe {
   public:
     Probe(const ListFile& index, const FindPlace& find, QueryKind kind,
@@ -109,7 +109,7 @@ class Probe {
     PartitionWalk walk_;
 };
 
-// The users of a recommender need not resemble its items.
+// Whether queries may point in any direction, as the users of a recommender do among its items.
 bool has_any_queries(const FlatShape& shape) {
     return shape.distance == vector::Distance::dot && !vector::is_byte(shape.datatype);
 }
