@@ -45,6 +45,7 @@ TEST(Archive, each_commit_has_the_state_of_the_writer) {
     std::map<uint64_t, std::string> states;
     TestDatabase writer(options_for(directory.file("db"), archive + "?interval=1ms"));
     make_pairs_collection(writer, "c");
+    writer.run({request::Flush{}, {}});  // the moments begin with the first archived state
     for (int step = 1; step <= 40; ++step) {
         change(writer, random);
         states[*writer.database().last_commit()] = everything(writer, "c", 2);
