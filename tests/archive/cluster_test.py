@@ -168,6 +168,64 @@ def test_a_wrong_deletion_is_undone_while_it_runs(folder, store, is_cluster):
         assert live(node) == wanted
 
 
+@pytest.mark.parametrize("is_cluster", [True, False], ids=["cluster", "server"])
+def test_missing_points_return_to_their_shard_keys(folder, is_cluster):
+    def by_key():
+        body = {"limit": 99, "with_vector": True}
+        return {key: node.send("POST", "/collections/c/points/scroll", {"shard_key": key, **body}).result
+                for key in keys}
+
+    archive, keys = folder + "/archive", ["a", "b@%#", 7, "7", ""]
+    settings = {"storage__archive": archive + "?interval=50ms"}
+    with Cluster(folder, **settings) if is_cluster else Server(folder, **settings) as running:
+        node = running[2] if is_cluster else running
+        body = {"vectors": {"size": 2, "distance": "Dot"}, "sharding_method": "custom"}
+        assert node.send("PUT", "/collections/c", body).result
+        for key in keys:
+            assert node.send("PUT", "/collections/c/shards", {"shard_key": key}).result
+            upsert(node, "c", range(10), shard_key=key)
+        wait_for_archive(node, archive)
+        wanted, words = by_key(), ("restore", archive, url_of(node), "--at", now(), "--collection", "c", "--missing")
+        assert node.send("POST", "/collections/c/points/delete", {"points": [1, 2], "shard_key": keys[:3]}).result
+        assert grape(*words) == "restored 6 points\n" and by_key() == wanted
+        for key in keys[1:]:
+            assert node.send("POST", "/collections/c/shards/delete", {"shard_key": key}).result
+        assert node.send("POST", "/collections/c/points/delete", {"points": [3], "shard_key": "a"}).result
+        assert grape(*words, "--where", "year > 20") == "restored 0 points\n"
+        assert 'restored 1 point, but none of these deleted shard keys: "", "7", "b@%#", 7;' in grape(*words, code=3)
+        assert node.count() == 10
+        for key in keys[1:]:
+            assert node.send("PUT", "/collections/c/shards", {"shard_key": key}).result
+        assert grape(*words) == "restored 40 points\n" and by_key() == wanted
+        assert node.send("DELETE", "/collections/c").result
+        assert node.send("PUT", "/collections/c", {"vectors": body["vectors"]}).result
+        assert "another sharding_method" in grape(*words, code=4) and node.count() == 0
+        assert node.send("GET", "/collections").result["collections"] == [{"name": "c"}]
+
+
+def test_moments_restore_after_moves_and_through_a_gateway(folder):
+    class WithGateway(Cluster):
+        def launch(self, number, folder, options, settings):
+            return Server(folder, *options, cluster__gateway=number == 1, **settings)
+
+    archive, moments = folder + "/archive", {}
+    with WithGateway(folder, cluster__rebalance=False, storage__archive=archive + "?interval=50ms") as cluster:
+        cluster.create(replication_factor=1)
+        for first in range(0, 90, 30):
+            source = cluster.leader()
+            move = {"move_shard": {"shard_id": 0, "from_peer_id": source, "to_peer_id": 5 - source}}
+            assert cluster[1].send("POST", "/collections/c/cluster", move).result
+            upsert(cluster[1], "c", range(first, first + 30))
+            cluster.wait_for_replicas([5 - source])
+            assert cluster[1].send("POST", "/collections/c/points/delete", {"points": [first]}).result
+            state = wait_for_archive(cluster[1], archive)
+            moments[now()] = state
+        for moment, state in moments.items():
+            grape("restore", archive, url_of(cluster[1]), "--at", moment, "--collection", "c", "--replace")
+            assert live(cluster[1]) == state
+    assert "no problems" in grape("archive", "verify", archive)
+
+
 @pytest.mark.parametrize("hangs", [False, True], ids=["refusing", "hanging"])
 def test_an_outage_blocks_nothing_and_is_seen(folder, store, hangs):
     is_over = threading.Event()
