@@ -39,6 +39,19 @@ def test_partitions_on_disk_are_cached_and_survive_a_backup():
                 assert 0 < db.info()["cache"]["hit_rate"] < 1
 
 
+def test_vectors_without_room_for_a_graph_are_scanned_until_they_get_partitions():
+    vectors = embeddings(1, 17_000, 768)
+    with tempfile.TemporaryDirectory() as folder, grapedb.open(folder, memory_bytes_max=48 << 20) as db:
+        points = db.create_collection("c", vectors={"": {"dim": 768, "memory": "cold"}})
+        for begin, end, method in ((0, 12_000, "scan"), (12_000, 17_000, "partitions")):
+            for first in range(begin, end, 250):
+                points.upsert(range(first, first + 250), vectors[first:first + 250])
+            db.optimize()
+            assert points.explain(query=vectors[7])["stage"]["method"] == method
+            assert points.search(vectors[7])[0].id == 7
+        assert db.health()["checks"]["background"]["level"] == "healthy"
+
+
 def test_an_unknown_index_is_refused():
     with grapedb.open(":memory:") as db:
         try:

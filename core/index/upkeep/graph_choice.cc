@@ -43,21 +43,33 @@ uint64_t vectors_for_lists(const IndexChoice& choice) {
     return choice.vectors - (choice.settings.has_tenants() ? 0 : count_unindexed(choice.segments));
 }
 
+// The nodes of a graph can be built in a mapped file, unless the placement is `cold`.
+bool fits_graph(const IndexChoice& choice, uint64_t graph_bytes_max) {
+    graph::GraphBuildOptions least;
+    least.block_bytes_max = 0;
+    const auto needed =
+        graph::GraphBuilder::memory(dense::graph_shape(choice.settings), least, choice.vectors);
+    const uint64_t others = needed.other_bytes + choice.vectors * GraphVectors::bytes_per_vector;
+    const uint64_t unmapped = others + (choice.settings.is_cold() ? needed.block_bytes : 0);
+    return others + needed.block_bytes <= graph_bytes_max &&
+           unmapped <= choice.sizes.graph_build_bytes_max;
+}
+
+// Whether the vectors are scanned until there are enough for partitions.
+bool waits_for_partitions(const IndexChoice& choice) {
+    return !choice.parts.graph && can_partition(choice.settings) &&
+           choice.settings.method != dense::Settings::Method::graph &&
+           !fits_graph(choice, UINT64_MAX);
+}
+
 }  // namespace
 
-// The nodes of a graph can be built in a mapped file, unless the placement is `cold`.
 bool IndexChoice::has_outgrown_graphs() const {
     if (vectors < sizes.partition_vectors_min || !can_partition(settings)) return false;
     if (settings.method != dense::Settings::Method::automatic) {
         return settings.method == dense::Settings::Method::partitions;
     }
-    graph::GraphBuildOptions least;
-    least.block_bytes_max = 0;
-    const auto needed = graph::GraphBuilder::memory(dense::graph_shape(settings), least, vectors);
-    const uint64_t others = needed.other_bytes + vectors * GraphVectors::bytes_per_vector;
-    const bool is_cold = settings.is_cold();
-    return others + needed.block_bytes > sizes.graph_bytes_max ||
-           others + (is_cold ? needed.block_bytes : 0) > sizes.graph_build_bytes_max;
+    return !fits_graph(*this, sizes.graph_bytes_max);
 }
 
 bool is_unusable(const dense::GraphState& graph) {
@@ -85,7 +97,7 @@ bool IndexChoice::is_graph_due(uint64_t percent) const {
     // Each build has fixed costs, which the shards of a collection would all pay at each step.
     if (percent == kUnindexedPercentBusy && !*segments.is_searched)
         vectors_min = std::min(vectors_min, UINT64_MAX / sizes.shard_divisor) * sizes.shard_divisor;
-    if (vectors < vectors_min) return false;
+    if (vectors < vectors_min || waits_for_partitions(*this)) return false;
     if (parts.graph && (needs_rebuild(*parts.graph) || needs_packing(*parts.graph, settings))) {
         return true;
     }
