@@ -55,10 +55,13 @@ bool fits_graph(const IndexChoice& choice, uint64_t graph_bytes_max) {
            unmapped <= choice.sizes.graph_build_bytes_max;
 }
 
-// Whether the vectors are scanned until there are enough for partitions.
+// Whether the vectors are scanned until there are enough for partitions. If the settings ask for a
+// graph, its build is tried, so that the health reports the lack of memory.
 bool waits_for_partitions(const IndexChoice& choice) {
-    return !choice.parts.graph && can_partition(choice.settings) &&
-           choice.settings.method != dense::Settings::Method::graph &&
+    const bool is_asked_for =
+        choice.settings.method == dense::Settings::Method::graph ||
+        graph_vectors_min(choice.sizes, choice.settings, true) < choice.sizes.graph_vectors_min;
+    return !choice.parts.graph && can_partition(choice.settings) && !is_asked_for &&
            !fits_graph(choice, UINT64_MAX);
 }
 
