@@ -36,7 +36,7 @@ from snapshots_test import restore
 FAULTS = ["kill", "pause", "partition"]
 FAULT_SECONDS = 3  # long enough for the others to elect a leader and go on
 FIRST_ID = 1000000000
-TRIES = 5
+TRIES = 20  # a hand-over passes unseen in about half of the tries
 TOTALS = collections.Counter()
 
 
