@@ -142,7 +142,7 @@ def examples(options):
 
 def vectordb_bench(options):
     if not os.path.exists(os.path.join(options.data, "gloss384-base-i8.npy")):
-        raise Skipped(f"the data set gloss is not in {options.data}")
+        raise Skipped(f"the data set gloss is not in {options.data}; ./dev bench data --sets gloss makes it")
     folder = python_folder("vectordb-bench")
     # The command `qdrantlocal` has no option for a key.
     with tempfile.TemporaryDirectory(prefix="grape-clients-") as data, \
@@ -170,7 +170,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("server", type=os.path.abspath, help="the program grape-server")
     parser.add_argument("names", nargs="*", metavar="NAME", help=f"default: all of {', '.join(CASES)}")
-    parser.add_argument("--data", type=os.path.abspath, default=os.path.join(ROOT, "..", "shared", "data"),
+    parser.add_argument("--data", type=os.path.abspath, default=os.path.join(ROOT, "build", "data"),
                         help="the folder with the data set gloss")
     parser.add_argument("--points", type=int, default=57000, help="how many of its points vectordb-bench uses")
     options = parser.parse_intermixed_args()
@@ -186,7 +186,7 @@ def main():
             CASES[name](options)
             outcome, detail = "passed", f"{time.monotonic() - started:.0f} s"
         except Skipped as reason:
-            outcome, detail = "skipped", reason
+            outcome, detail = "failed" if os.environ.get("CI") else "skipped", reason
         except AssertionError as error:
             outcome, detail = "failed", error
         counts[outcome] += 1

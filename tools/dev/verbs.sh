@@ -225,6 +225,7 @@ verb_clients() {
     need_packages "${TEST_PACKAGES[@]}"
     configure_test
     build test net/server/grape-server python_package
+    [ -z "${CI:-}" ] || [ -f build/data/gloss384-base-i8.npy ] || bench_data --sets gloss
     /usr/bin/env python3 tests/clients/run.py "$BUILD/test/net/server/grape-server" "$@"
 }
 
