@@ -133,7 +133,9 @@ void try_input(const uint8_t* data, size_t size) {
         fuzz_check(out.append(base::as_bytes(content)).ok());
     };
     const base::Status searched = search(files, Files::write(fill), top);
-    fuzz_check(searched.ok() || searched.code() == base::Code::corrupt);
+    // A changed version can be that of an older layout.
+    fuzz_check(searched.ok() || searched.code() == base::Code::corrupt ||
+               searched.code() == base::Code::unsupported);
     if (size < 4) fuzz_check(searched.ok() && top.size() == 10);
 }
 
