@@ -252,7 +252,7 @@ void PointMaker::take(const input::ArrowRows& rows, std::optional<uint64_t> firs
             support::quote(using_), ":", support::quote(vector_field_), "}");
     if (!first_id) return;
     numbers_.ids.resize(offset + count);
-    std::iota(numbers_.ids.begin() + rows.array.offset, numbers_.ids.end(), *first_id);
+    std::iota(numbers_.ids.data() + offset, numbers_.ids.data() + offset + count, *first_id);
     numbers_.buffers = {nullptr, numbers_.ids.data()};
     numbers_.column = rows;  // for its functions `release`
     ArrowSchema& schema = numbers_.column.schema;
