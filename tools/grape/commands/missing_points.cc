@@ -7,6 +7,7 @@
 
 #include "tools/grape/input/qdrant_server.h"
 #include "tools/grape/support/interrupts.h"
+#include "tools/grape/support/output.h"
 #include "tools/grape/support/text.h"
 
 namespace grape::cli::commands {
