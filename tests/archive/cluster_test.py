@@ -223,6 +223,9 @@ def test_moments_restore_after_moves_and_through_a_gateway(folder):
         for moment, state in moments.items():
             grape("restore", archive, url_of(cluster[1]), "--at", moment, "--collection", "c", "--replace")
             assert live(cluster[1]) == state
+        # A restore makes new shards. With a further point, only they can match.
+        upsert(cluster[1], "c", [90])
+        wait_for_archive(cluster[1], archive)
     assert "no problems" in grape("archive", "verify", archive)
 
 
