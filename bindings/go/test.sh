@@ -10,7 +10,8 @@ printf 'Name: grape\nDescription: the library to test\nVersion: 0\nLibs: -L%s -l
 echo 'Libs.private: -lsleef -lstdc++ -lm -ldl -lpthread' >> "$work/grape.pc"
 export PKG_CONFIG_PATH=$work LD_LIBRARY_PATH=$libraries${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}
 # Go's build cache notices a change of this variable, but not a change of grape.pc.
-export CGO_LDFLAGS=-L$libraries
+# All programs get the same value, so that they share the compiled packages.
+export CGO_LDFLAGS="-L$libraries -L$libraries/../net/server"
 
 # Public functions that no case of tests/conformance calls.
 declare -A uncalled=(
@@ -75,8 +76,7 @@ cluster_example() {
     local folder=$libraries/../net/server
     printf 'Name: grape_server\nDescription: the library to test\nVersion: 0\nCflags: -I%s\nLibs: -L%s -lgrape_server\n' \
         "$root/capi/include" "$folder" > "$work/grape_server.pc"
-    (cd "$root/examples/go-cluster" && [ -z "$(gofmt -l .)" ] && export CGO_LDFLAGS="$CGO_LDFLAGS -L$folder" &&
-        go vet . && go build -o "$work/cluster" .)
+    (cd "$root/examples/go-cluster" && [ -z "$(gofmt -l .)" ] && go vet . && go build -o "$work/cluster" .)
     LD_LIBRARY_PATH=$folder:$LD_LIBRARY_PATH "$work/cluster" | grep 'the other nodes have 100 points'
 }
 

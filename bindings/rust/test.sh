@@ -8,6 +8,8 @@ need cargo 1.85
 download cargo fetch --locked --quiet
 export GRAPE_LIB_DIR=$libraries LD_LIBRARY_PATH=$libraries${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}
 export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-$root/build/rust}
+# These compile faster from an empty cache.
+export CARGO_PROFILE_DEV_DEBUG=false CARGO_INCREMENTAL=0
 export RUSTDOCFLAGS="-D warnings"
 
 # readme: compiles the first program of README.md with the other examples at its end, and compares the output.
