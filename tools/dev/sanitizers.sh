@@ -23,20 +23,24 @@ configure_sanitizer() {
     esac
 }
 
-# verb_sanitizer NAME [--build-only] OPTION...
-verb_sanitizer() {
+# test_with_sanitizer NAME [--build-only] OPTION...: builds and runs the tests in build/NAME.
+test_with_sanitizer() {
     local name=$1 build_only=false
     shift
     if [ "${1:-}" = --build-only ]; then
         build_only=true
         shift
     fi
-    need_packages "${SANITIZER_PACKAGES[@]}"
-    configure_sanitizer "$name"
     prepare_tests "$name" --sanitizer "$@"
     if $build_only; then return; fi
     export "${SANITIZER_ENVIRONMENT[@]}"
     run_tests "$name" 20 --sanitizer "$@"
+}
+
+verb_sanitizer() {
+    need_packages "${SANITIZER_PACKAGES[@]}"
+    configure_sanitizer "$1"
+    test_with_sanitizer "$@"
 }
 
 # The library's short tests, for CI. Without optimisation, sanitizers compile in 40 % of the time.
@@ -44,9 +48,7 @@ verb_sanitize-library() {
     need_packages "${SANITIZER_PACKAGES[@]}"
     configure sanitize-library clang -Doptimization=0 -Ddebug=false -Db_lundef=false -Ddebug_checks=true -Dtests=true \
         -Dcommand=disabled -Db_sanitize=address,undefined "-Dcpp_args=-gline-tables-only -D_GLIBCXX_ASSERTIONS"
-    prepare_tests sanitize-library --sanitizer --quick "$@"
-    export "${SANITIZER_ENVIRONMENT[@]}"
-    run_tests sanitize-library 20 --sanitizer --quick "$@"
+    test_with_sanitizer sanitize-library "$@" --quick
 }
 
 configure_fuzz() {

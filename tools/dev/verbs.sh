@@ -100,7 +100,8 @@ usage: ./dev COMMAND [OPTION...]
   asan | tsan | ubsan | asan+ubsan
                        run the tests with these sanitizers; same options as `test`. With
                        --build-only as the first option, only build them
-  sanitize-library     run the library's short tests with ASan and UBSan, as CI does
+  sanitize-library     run the library's short tests with ASan and UBSan, as CI does;
+                       same options as `asan`
   fuzz [TARGET] [SECONDS]
                        run one fuzz target in fuzz/, or all of them (default: 30 seconds each)
   soak [--minutes N] [--out FILE.json] [--fuzz]
