@@ -43,7 +43,7 @@ test('conformance cluster', python,
   suite: ['server', 'slow', 'extra'], timeout: 120)
 test('conformance c through a URL of a cluster', from_path,
   args: ['python3', through_url, grape_server, 'cluster', 'python3', conformance_commands['c']],
-  suite: ['server', 'slow', 'extra'], timeout: 400)
+  suite: ['server', 'slow', 'extra', 'release'], timeout: 400)
 # Python cannot load a library that contains a sanitizer.
 if get_option('python')
   test('cluster_failover', from_path, args: ['pytest', files('failover_test.py')], kwargs: with_package,

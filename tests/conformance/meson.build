@@ -36,6 +36,6 @@ if get_option('python')
   # These use the Java package.
   foreach name, folder : {'langchain4j': 'bindings/langchain4j', 'kotlin': 'examples/kotlin'}
     test('conformance ' + name, files('../..' / folder / 'test.sh'), args: meson.project_build_root() / 'capi',
-      depends: grape_lib, suite: ['integration', 'slow', 'extra'], timeout: 400)
+      depends: grape_lib, suite: ['integration', 'slow', 'extra', 'release'], timeout: 400)
   endforeach
 endif
