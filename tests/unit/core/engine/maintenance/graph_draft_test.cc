@@ -104,7 +104,7 @@ TEST(Drafts, partitions_continue_whether_or_not_they_replace_a_graph) {
     for (const bool has_graph : {true, false}) {
         snapshot::Sizes sizes = sizes_for_drafts(8000);
         sizes.partition_vectors_min = 200;
-        sizes.partition_build_bytes_max = 100'000;  // 1,137 points
+        sizes.partition_build_bytes_max = kBytesFor1137;
         DraftedShard parts(sizes);
         if (has_graph) {
             EXPECT_EQ(parts.optimize(), 6000u);

@@ -20,6 +20,9 @@ inline snapshot::Sizes sizes_for_graphs() {
     return sizes;
 }
 
+// With this memory, a build of partitions takes 1,137 pairs at a time. Each needs a pointer.
+constexpr uint64_t kBytesFor1137 = uint64_t{2} * 1136 * (36 + sizeof(void*));
+
 class Graphs : public testing::Test {
   public:
     static constexpr uint32_t kDim = 8;

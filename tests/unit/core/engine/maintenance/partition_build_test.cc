@@ -251,7 +251,7 @@ TEST_F(Partitioned, a_point_with_entries_in_two_files_is_found_once) {
 
 TEST_F(Partitioned, a_failed_build_continues_after_its_last_slice) {
     snapshot::Sizes sizes = sizes_for_partitions(false);
-    sizes.partition_build_bytes_max = 100'000;
+    sizes.partition_build_bytes_max = kBytesFor1137;
     EngineParts parts(sizes);
     Background background(parts.services(), *parts.commit_queue, *parts.garbage_collector);
     GraphWorker worker(parts.services(), *parts.commit_queue, background);
