@@ -44,6 +44,7 @@ MEMORY_FOLDER, MEMORY_FREE_BYTES_MIN = "/dev/shm", 1 << 30
 UNEMULATED = {
     "capi_scheduling": "QEMU does not support filters for system calls",
     "demo": "the program starts itself again, which only works outside of the emulator",
+    "whole_database": "it measures the memory of the process, of which QEMU's translated code takes over 10 MiB",
 }
 # GoogleTest cases that fail in an emulator. QEMU ignores madvise(), which detects a file that was cut.
 UNEMULATED_CASES = ["BlobDamage.of_a_file_that_is_cut_under_its_map_is_a_status_at_first_use"]
