@@ -91,6 +91,7 @@ class Faults {
     Content before_, after_;
     std::string reply_;
     Descriptors descriptors_;
+    const size_t threads_ = count_entries("/proc/self/task");  // an emulator has one of its own
     call_group group_ = CALLS_NONE;
     bool has_more_calls_ = false, needs_new_process_ = false;
 };
@@ -261,7 +262,8 @@ void Faults::check_leaks() {
         needs_new_process_ = now.of_store > kLeakedDescriptorsMax;
     }
     // The kernel removes a thread from /proc a little after it was joined.
-    for (const double end = now_seconds() + 5; count_entries("/proc/self/task") > 1; ::usleep(50)) {
+    for (const double end = now_seconds() + 5; count_entries("/proc/self/task") > threads_;
+         ::usleep(50)) {
         if (now_seconds() > end) return report(Finding::leaked, "a thread");
     }
 }

@@ -54,6 +54,11 @@ def correct_counts_of_uuids(results):
             fields["key"]["points"] = fields["word"]["points"]
 
 
+def has_archives(version):
+    """The profile `edge` has none."""
+    return "built without the option `archives`" not in grape(version, "archive", "list", "backup", code=None).err
+
+
 def old_databases_give_the_same_answers_and_accept_writes(folder):
     archives = sorted(ARCHIVES.glob("*.tar.xz"))
     assert archives
@@ -63,7 +68,7 @@ def old_databases_give_the_same_answers_and_accept_writes(folder):
         shutil.unpack_archive(archive, version)
         requests, results = json.loads((version / "answers.json").read_text())
         correct_counts_of_uuids(results)
-        if has_backup := (version / "backup").exists():
+        if has_backup := (version / "backup").exists() and has_archives(version):
             grape(version, "archive", "verify", "backup")
             (version / "restored").mkdir()
             grape(version, "restore", "backup", "restored/db")
