@@ -3,8 +3,11 @@
 import itertools
 import json
 import os
+import pathlib
+import shutil
 import signal
 import uuid
+from unittest import mock
 
 from cli_support import grape, start
 from qdrant_stand_in import Collection, StandIn, order
@@ -222,6 +225,24 @@ def an_import_that_is_killed_at_any_request_gives_the_same_copy(folder):
             assert stopped_at(place, server, words, lambda *_, n=number, c=counter: next(c) == n) == -signal.SIGKILL
             assert {**grape(place, *words).json(), "warnings": []} == expected, number
             assert names(place) == ["a", "b"] and (stored(place, "alias"), stored(place, "b")) == copies, number
+
+
+def without_libcurl_the_program_curl_copies_and_a_signal_ends_its_wait(folder):
+    tools = pathlib.Path(folder, "tools")
+    tools.mkdir()
+    for name in "libcurl.so.4", "libcurl-gnutls.so.4":
+        (tools / name).touch()  # the search for a library ends at an empty file
+    (tools / "curl").write_text(
+        f'#!/bin/sh\nunset LD_LIBRARY_PATH\necho $$ >"{tools}/pid"\nexec "{shutil.which("curl")}" "$@"\n')
+    (tools / "curl").chmod(0o755)
+    hidden = mock.patch.dict(os.environ, LD_LIBRARY_PATH=str(tools), PATH=f"{tools}:{os.environ['PATH']}")
+    with hidden, StandIn(c=Collection(points_of(range(50)))) as server:
+        words = words_of(server, "--replace")
+        for stop in signal.SIGINT, signal.SIGTERM:
+            assert stopped_at(folder, server, words, lambda _name, route, _body: route == SCROLL, stop) == 130
+            assert not os.path.exists("/proc/" + (tools / "pid").read_text().strip())
+        grape(folder, *words)
+    assert stored(folder, "c") == points_of(range(50))
 
 
 def a_repeated_import_continues_unless_the_source_has_changed(folder):

@@ -31,6 +31,8 @@ struct StartedProgram {
 int start_program(const std::vector<std::string>& words, Handle input, StartedProgram& out);
 // Closes the output, and waits for the program. Returns whether its exit code was 0.
 bool finish_program(StartedProgram& program);
+// Ends a program at once, without letting it clean up. Call finish_program() afterwards.
+void kill_program(const StartedProgram& program);
 
 // Replaces this process by the program words[0] from the same folder, or else from PATH. Returns
 // only if that fails, with ENOSYS on other systems than Linux.

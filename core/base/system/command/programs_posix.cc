@@ -92,6 +92,10 @@ bool finish_program(StartedProgram& program) {
     return status == 0;
 }
 
+void kill_program(const StartedProgram& program) {
+    if (program.process != 0) ::kill(static_cast<pid_t>(program.process), SIGKILL);
+}
+
 int make_input(std::string_view content, OwnedHandle& out) {
     const auto close_file = [](std::FILE* each) { std::fclose(each); };
     const std::unique_ptr<std::FILE, decltype(close_file)> file(std::tmpfile(), close_file);

@@ -85,6 +85,11 @@ bool finish_program(StartedProgram& program) {
     return code == 0;
 }
 
+void kill_program(const StartedProgram& program) {
+    if (program.process != 0)
+        TerminateProcess(windows::native(static_cast<Handle>(program.process)), 1);
+}
+
 int make_input(std::string_view content, OwnedHandle& out) {
     std::string path;
     if (const int error = create_temporary(path, out)) return error;
