@@ -8,7 +8,7 @@ need cargo 1.85
 download cargo fetch --locked --quiet
 export GRAPE_LIB_DIR=$libraries LD_LIBRARY_PATH=$libraries${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}
 export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-$root/build/rust}
-# These compile faster from an empty cache.
+# Without debug information and incremental builds, the crates compile faster from an empty cache.
 export CARGO_PROFILE_DEV_DEBUG=false CARGO_INCREMENTAL=0
 export RUSTDOCFLAGS="-D warnings"
 

@@ -55,7 +55,7 @@ def correct_counts_of_uuids(results):
 
 
 def has_archives(version):
-    """The profile `edge` has none."""
+    """Whether grape can read continuous backups. In the profile `edge`, it cannot."""
     return "built without the option `archives`" not in grape(version, "archive", "list", "backup", code=None).err
 
 

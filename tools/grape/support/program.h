@@ -12,7 +12,7 @@ namespace grape::cli::support {
 std::optional<std::string> run_program(const std::vector<std::string>& words,
                                        const std::string& input);
 std::optional<std::string> run_in_shell(const std::string& line, const std::string& input);
-// Kills the program when this one is interrupted, also by a signal that only this one gets.
+// As run_program(), but kills the program when grape gets Ctrl-C or SIGTERM.
 std::optional<std::string> run_until_interrupted(const std::vector<std::string>& words,
                                                  const std::string& input);
 

@@ -20,7 +20,8 @@ inline snapshot::Sizes sizes_for_graphs() {
     return sizes;
 }
 
-// With this memory, a build of partitions takes 1,137 pairs at a time. Each needs a pointer.
+// With this memory, a build of partitions takes 1,137 points of pairs() at a time. The bytes for
+// each point include a pointer; see ListBuilder::entries_max().
 constexpr uint64_t kBytesFor1137 = uint64_t{2} * 1136 * (36 + sizeof(void*));
 
 class Graphs : public testing::Test {
