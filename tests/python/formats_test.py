@@ -5,8 +5,10 @@ import json
 import lzma
 import os
 import random
+import signal
 import subprocess
 import sys
+import time
 
 import grapedb
 import h5py
@@ -70,6 +72,30 @@ def test_a_random_table_comes_back_from_each_format():
         db.create_collection("expected", 3, "dot").upsert(frame)
     expected = exported("expected")
     assert [name for name in [*names, "stdin", "two"] if exported(name) != expected] == []
+
+
+def test_an_import_that_ends_early_leaves_no_copy_of_its_input(monkeypatch, tmp_path_factory):
+    temporary = tmp_path_factory.mktemp("temporary")
+    monkeypatch.setenv("TMPDIR", str(temporary))
+    table = pa.table({"id": range(50_000), "v": [[1.0, 2.0]] * 50_000})
+    pyarrow.parquet.write_table(table, "t.parquet", row_group_size=1000)
+    words = ["-", "--format", "parquet", *FIELDS[:4]]
+    grape("create", "db", "c", "--dim", "2", "--distance", "dot")
+    grape("create", "db", "other", "--dim", "3", "--distance", "dot")
+    for name, options, code in ("c", ["--limit", "1"], 0), ("other", [], 4):
+        with open("t.parquet", "rb") as file:
+            grape("import", "db", name, *words, *options, stdin=file.read(), code=code)
+        assert os.listdir(temporary) == [], name
+    environment = os.environ | {"PYTHONPATH": os.path.dirname(PACKAGE), "GRAPE_PYTHON": sys.executable}
+    for stop in signal.SIGINT, signal.SIGTERM:
+        with subprocess.Popen([f"{PACKAGE}/grape", "import", "db", "c", *words], env=environment,
+                              stdin=subprocess.PIPE, stderr=subprocess.PIPE, start_new_session=True) as process:
+            while not list(temporary.glob("*/stdin")):
+                assert process.poll() is None
+                time.sleep(0.01)
+            os.killpg(process.pid, stop)
+            assert b"Traceback" not in process.stderr.read()
+        assert os.listdir(temporary) == [], stop
 
 
 def random_value(pick, kind):

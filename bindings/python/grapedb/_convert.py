@@ -7,12 +7,14 @@ In JSON, a dense vector is {"float32": BASE64}.
 from __future__ import annotations
 
 import base64
+import contextlib
 import glob
 import itertools
 import json
 import os
 import re
 import shutil
+import signal
 import sys
 import tempfile
 import urllib.parse
@@ -316,10 +318,25 @@ def _open(path: str, field: str, collection: str, choice: _Choice, scratch: str)
     raise InvalidError("is not Parquet, Arrow, .npz, HDF5 or .xlsx; decompress it if it is compressed")
 
 
+@contextlib.contextmanager
+def _scratch_folder() -> Iterator[str]:
+    """A folder for copies of the input. It is also deleted if grape stops reading, or is interrupted."""
+    with tempfile.TemporaryDirectory() as folder:
+        def end(number: int, _frame: object) -> None:
+            shutil.rmtree(folder, ignore_errors=True)
+            os._exit(128 + number)
+
+        for name in ("SIGINT", "SIGTERM", "SIGHUP", "SIGPIPE", "SIGBREAK"):
+            # nohup ignores SIGHUP.
+            if hasattr(signal, name) and signal.getsignal(getattr(signal, name)) == signal.SIG_DFL:
+                signal.signal(getattr(signal, name), end)
+        yield folder
+
+
 def write_table(path: str, field: str, collection: str, choice: str) -> None:
     """`choice` is a _Choice as JSON."""
     out = sys.stdout.buffer
-    with tempfile.TemporaryDirectory() as folder:
+    with _scratch_folder() as folder:
         if path == "-":
             path = os.path.join(folder, "stdin")
             with open(path, "wb") as copy:
