@@ -202,3 +202,22 @@ def ctrl_c_leaves_no_file(folder):
     process.send_signal(signal.SIGINT)
     assert b"interrupted" in process.communicate()[1] and process.returncode == 130
     assert not [name for name in os.listdir(folder) if "jsonl" in name]
+
+
+def a_signal_to_grape_alone_also_stops_a_converter(folder):
+    make(folder)
+    write(folder, "t.parquet", "PAR1")
+    points = [{"v": [1, 2, 3], "a": "a" * 999}] * 5000
+    lines = write_lines(folder, [{"rows": 9999, "description": "", "vector_field": "v"}, *points])
+    # In the place of Python, it writes a table if it is asked for one, and then never ends.
+    python = os.path.join(folder, "python")
+    write(folder, python, f"#!/bin/sh\n[ $4 != table ] || cat {lines}\necho waiting >&2\nexec sleep 99\n")
+    os.chmod(python, 0o755)
+    before = sorted(os.listdir(folder))
+    for command, *words in ("export", "c.parquet"), ("import", "t.parquet", "--replace"):
+        for stop in signal.SIGINT, signal.SIGTERM:
+            process = start(folder, command, "db", "c", *words, "--quiet", env=os.environ | {"GRAPE_PYTHON": python})
+            assert process.stderr.readline() == b"waiting\n"
+            process.send_signal(stop)
+            assert b"interrupted" in process.communicate(timeout=60)[1] and process.returncode == 130
+            assert sorted(os.listdir(folder)) == before

@@ -36,7 +36,9 @@ InputFile::InputFile(std::string path, base::system::command::OwnedHandle handle
     : path_(std::move(path)), handle_(std::move(handle)), size_bytes_(size_bytes) {}
 
 InputFile::~InputFile() {
-    if (program_.process != 0) finish_program(program_);
+    if (program_.process == 0) return;
+    ask_to_end(program_);  // it would only notice the closed pipe at its next write
+    finish_program(program_);
 }
 
 size_t InputFile::read_from(uint64_t offset, void* out, size_t bytes) const {

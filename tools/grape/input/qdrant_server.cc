@@ -62,8 +62,7 @@ http_client::Response send_by_program(const http_client::Request& request) {
     add("url", request.url);
     for (const std::string& each : request.headers) add("header", each);
     if (!request.body.empty()) add("data-raw", request.body);
-    std::string output =
-        support::run_until_interrupted(support::split(kCurl, ' '), options).value_or("");
+    std::string output = support::run_program(support::split(kCurl, ' '), options).value_or("");
     if (output.size() < kStatusDigits) return {base::Status::make_io("the program has failed")};
     const int status = std::atoi(&output[output.size() - kStatusDigits]);
     output.resize(output.size() - kStatusDigits);

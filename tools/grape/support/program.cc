@@ -6,6 +6,7 @@
 #include "core/base/system/command/programs.h"
 #include "core/base/system/command/streams.h"
 #include "tools/grape/support/failure.h"
+#include "tools/grape/support/interrupts.h"
 
 namespace grape::cli::support {
 namespace {
@@ -17,42 +18,41 @@ base::system::command::OwnedHandle file_with(const std::string& content) {
     return file;
 }
 
-// Exit::not_found is for databases, collections, points and files that the user has named.
-Failure cannot_run(const std::string& program, int error) {
-    return Failure(Exit::io, system_failure("cannot run", program, error).message());
+std::optional<std::string> output_of(base::system::command::StartedProgram& program) {
+    std::string output;
+    std::array<char, 1u << 16> part;
+    int error = 0;
+    for (size_t count = 1; error == 0 && count > 0;) {
+        error = base::system::command::read_some(program.output.get(), part, count);
+        if (error == 0) output.append(part.data(), count);
+    }
+    if (error != 0) ask_to_end(program);
+    if (finish_program(program) && error == 0) return output;
+    if (interrupted()) throw Failure(Exit::interrupted, "interrupted");
+    return std::nullopt;
 }
 
 }  // namespace
 
 std::optional<std::string> run_program(const std::vector<std::string>& words,
+                                       base::system::Handle input) {
+    base::system::command::StartedProgram program;
+    // Exit::not_found is for databases, collections, points and files that the user has named.
+    if (const int error = start_program(words, input, program))
+        throw Failure(Exit::io, system_failure("cannot run", words[0], error).message());
+    return output_of(program);
+}
+
+std::optional<std::string> run_program(const std::vector<std::string>& words,
                                        const std::string& input) {
-    std::optional<std::string> output;
-    const int error = base::system::command::run_program(words, file_with(input).get(), output);
-    if (error != 0) throw cannot_run(words[0], error);
-    return output;
+    return run_program(words, file_with(input).get());
 }
 
 std::optional<std::string> run_in_shell(const std::string& line, const std::string& input) {
-    std::optional<std::string> output;
-    const int error = base::system::command::run_in_shell(line, file_with(input).get(), output);
-    if (error != 0) throw system_failure("cannot run", line, error);
-    return output;
-}
-
-std::optional<std::string> run_until_interrupted(const std::vector<std::string>& words,
-                                                 const std::string& input) {
     base::system::command::StartedProgram program;
-    int error = start_program(words, file_with(input).get(), program);
-    if (error != 0) throw cannot_run(words[0], error);
-    std::string output;
-    std::array<char, 1u << 16> part;
-    for (size_t count = 1; error == 0 && count > 0;) {
-        error = base::system::command::read_some(program.output.get(), part, count);
-        if (error == 0) output.append(part.data(), count);
-    }
-    if (error != 0) kill_program(program);
-    if (!finish_program(program) || error != 0) return std::nullopt;
-    return output;
+    if (const int error = start_in_shell(line, file_with(input).get(), program))
+        throw system_failure("cannot run", line, error);
+    return output_of(program);
 }
 
 bool has_python() {

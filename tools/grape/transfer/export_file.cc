@@ -4,7 +4,6 @@
 #include <cerrno>
 #include <new>
 
-#include "core/base/system/command/programs.h"
 #include "core/base/system/command/streams.h"
 #include "core/base/system/command/user_files.h"
 #include "tools/grape/support/failure.h"
@@ -98,10 +97,8 @@ void ExportFile::line(std::string_view text) {
 
 // The converter goes back to the beginning of its input.
 void ExportFile::convert() {
-    std::optional<std::string> problem;
     part_.reset();  // Windows may not let another program write to it
-    if (const int error = base::system::command::run_program(converter_, lines_.get(), problem))
-        throw support::system_failure("cannot run", converter_[0], error);
+    const std::optional<std::string> problem = support::run_program(converter_, lines_.get());
     if (problem != "")
         throw support::Failure(
             support::Exit::io,

@@ -44,16 +44,6 @@ int spawn(const char* program, char* const* words, Handle input, Handle output, 
     return error;
 }
 
-std::string read_to_end(Handle pipe) {
-    std::string text;
-    std::array<char, 4096> part;
-    while (true) {
-        const ssize_t count = ::read(pipe, part.data(), part.size());
-        if (count > 0) text.append(part.data(), static_cast<size_t>(count));
-        if (count == 0 || (count < 0 && errno != EINTR)) return text;
-    }
-}
-
 int start(const char* program, const std::vector<std::string>& words, Handle input,
           StartedProgram& out) {
     std::array<int, 2> ends;
@@ -68,19 +58,14 @@ int start(const char* program, const std::vector<std::string>& words, Handle inp
     return 0;
 }
 
-int run(const char* program, const std::vector<std::string>& words, Handle input,
-        std::optional<std::string>& output) {
-    StartedProgram started;
-    if (const int error = start(program, words, input, started)) return error;
-    output = read_to_end(started.output.get());
-    if (!finish_program(started)) output.reset();
-    return 0;
-}
-
 }  // namespace
 
 int start_program(const std::vector<std::string>& words, Handle input, StartedProgram& out) {
     return start(words[0].c_str(), words, input, out);
+}
+
+int start_in_shell(const std::string& line, Handle input, StartedProgram& out) {
+    return start("/bin/sh", {"sh", "-c", line}, input, out);
 }
 
 bool finish_program(StartedProgram& program) {
@@ -92,8 +77,8 @@ bool finish_program(StartedProgram& program) {
     return status == 0;
 }
 
-void kill_program(const StartedProgram& program) {
-    if (program.process != 0) ::kill(static_cast<pid_t>(program.process), SIGKILL);
+void ask_to_end(const StartedProgram& program) {
+    if (program.process != 0) ::kill(static_cast<pid_t>(program.process), SIGTERM);
 }
 
 int make_input(std::string_view content, OwnedHandle& out) {
@@ -104,15 +89,6 @@ int make_input(std::string_view content, OwnedHandle& out) {
     if (out.get() < 0) return errno;
     if (const int error = write_all(out.get(), content)) return error;
     return ::lseek(out.get(), 0, SEEK_SET) == 0 ? 0 : errno;
-}
-
-int run_program(const std::vector<std::string>& words, Handle input,
-                std::optional<std::string>& output) {
-    return run(words[0].c_str(), words, input, output);
-}
-
-int run_in_shell(const std::string& line, Handle input, std::optional<std::string>& output) {
-    return run("/bin/sh", {"sh", "-c", line}, input, output);
 }
 
 int replace_process([[maybe_unused]] const std::vector<std::string>& words) {

@@ -49,15 +49,6 @@ int spawn(const wchar_t* program, const std::string& line, Handle input, Handle 
     return 0;
 }
 
-std::string read_to_end(HANDLE pipe) {
-    std::string text;
-    std::array<char, 1u << 16> part;
-    DWORD count = 0;
-    while (ReadFile(pipe, part.data(), static_cast<DWORD>(part.size()), &count, nullptr) != 0)
-        text.append(part.data(), count);
-    return text;
-}
-
 int start(const wchar_t* program, const std::string& line, Handle input, StartedProgram& out) {
     HANDLE read_end = nullptr, write_end = nullptr;
     if (CreatePipe(&read_end, &write_end, nullptr, 1u << 16) == 0) return windows::last_error();
@@ -65,11 +56,6 @@ int start(const wchar_t* program, const std::string& line, Handle input, Started
     // It is closed here, so that the pipe ends with the program.
     const OwnedHandle writer(from_native(write_end));
     return spawn(program, line, input, writer.get(), out.process);
-}
-
-void collect(StartedProgram& started, std::optional<std::string>& output) {
-    output = read_to_end(windows::native(started.output.get()));
-    if (!finish_program(started)) output.reset();
 }
 
 }  // namespace
@@ -85,24 +71,14 @@ bool finish_program(StartedProgram& program) {
     return code == 0;
 }
 
-void kill_program(const StartedProgram& program) {
-    if (program.process != 0)
-        TerminateProcess(windows::native(static_cast<Handle>(program.process)), 1);
-}
+// Windows has no such signal, but Ctrl-C and Ctrl-Break always reach the program too.
+void ask_to_end(const StartedProgram&) {}
 
 int make_input(std::string_view content, OwnedHandle& out) {
     std::string path;
     if (const int error = create_temporary(path, out)) return error;
     if (const int error = write_all(out.get(), content)) return error;
     return windows::error_of(SetFilePointerEx(windows::native(out.get()), {}, nullptr, FILE_BEGIN));
-}
-
-int run_program(const std::vector<std::string>& words, Handle input,
-                std::optional<std::string>& output) {
-    StartedProgram started;
-    if (const int error = start_program(words, input, started)) return error;
-    collect(started, output);
-    return 0;
 }
 
 int start_program(const std::vector<std::string>& words, Handle input, StartedProgram& out) {
@@ -119,17 +95,13 @@ int start_program(const std::vector<std::string>& words, Handle input, StartedPr
     return start(program.data(), line, input, out);
 }
 
-int run_in_shell(const std::string& line, Handle input, std::optional<std::string>& output) {
+int start_in_shell(const std::string& line, Handle input, StartedProgram& out) {
     std::array<wchar_t, MAX_PATH> folder;
     const UINT size = GetSystemDirectoryW(folder.data(), MAX_PATH);
     if (size == 0 || size >= MAX_PATH) return ENOENT;
     const std::wstring shell = std::wstring(folder.data(), size).append(L"\\cmd.exe");
     // /d leaves out commands from the registry. With /s, only the outer quotes are removed.
-    StartedProgram started;
-    if (const int error = start(shell.c_str(), "cmd.exe /d /s /c \"" + line + "\"", input, started))
-        return error;
-    collect(started, output);
-    return 0;
+    return start(shell.c_str(), "cmd.exe /d /s /c \"" + line + "\"", input, out);
 }
 
 int replace_process(const std::vector<std::string>&) {
