@@ -29,10 +29,10 @@ def final_answers():
     def saying(text):
         return {"error": {"message": text}}
 
-    date = email.utils.formatdate(time.time() + 86_999, usegmt=True)
+    date = email.utils.formatdate(time.time() + 20_999, usegmt=True)  # newer libcurl tells at most six hours
     return [((429, {"Retry-After": "400"}, {}), "wait 400 s"),
             ((503, {"retry-after": "400.5"}, {}), "wait 401 s"),
-            ((429, {"Retry-After": date}, {}), r"wait 86\d\d\d s"),
+            ((429, {"Retry-After": date}, {}), r"wait 20\d\d\d s"),
             ((429, {"Retry-After": "9" * 400}, {}), "wait 1000000000 s"),
             ((429, {"Retry-After-Ms": "402000", "Retry-After": "999"}, {}), "wait 402 s"),
             ((429, {"x-ms-retry-after-ms": "403000"}, {}), "wait 403 s"),
