@@ -4,7 +4,6 @@
 #include <memory>
 #include <utility>
 
-#include "capi/deprecated/old_error.h"
 #include "capi/guard.h"
 #include "capi/handle.h"
 #include "capi/operation_of.h"
@@ -179,10 +178,8 @@ using grape::base::Status;
 grape_status grape_open(const char* path, const grape_open_options* options, grape_db** out,
                         grape_error* error) noexcept {
     if (out != nullptr) *out = nullptr;
-    grape::capi::deprecated::look_for_old_caller(options, error);
     return grape::capi::guard(error, [&]() -> Status {
-        grape_open_options copy = grape::capi::copy_options(options);
-        grape::capi::deprecated::convert_options(copy, error);
+        const grape_open_options copy = grape::capi::copy_options(options);
         auto log = grape::capi::make_sink(copy);
         if (out == nullptr) return grape::capi::null_argument("out");
         return grape::capi::open(path, options, copy, std::move(log), out);

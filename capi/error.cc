@@ -3,7 +3,6 @@
 #include <cstddef>
 #include <cstring>
 
-#include "capi/deprecated/old_error.h"
 #include "capi/guard.h"
 
 namespace grape::capi {
@@ -38,7 +37,6 @@ size_t cut_length(std::string_view text, size_t room) {
 void write_error(grape_error* error, base::Code code, std::string_view message,
                  base::Cause cause) noexcept {
     if (error == nullptr) return;
-    const bool is_old = deprecated::has_old_layout(error);
     error->status = static_cast<grape_status>(code);
     // grape.h defines the detail only for these two codes.
     const bool has_detail = code == base::Code::not_found || code == base::Code::exists;
@@ -56,7 +54,6 @@ void write_error(grape_error* error, base::Code code, std::string_view message,
     char* end = std::replace_copy(kept.begin(), kept.end(), error->message, '\0', '?');
     if (kept.size() < message.size()) end = std::copy(kMore.begin(), kMore.end(), end);
     *end = '\0';
-    if (is_old) deprecated::to_old_layout(*error);
 }
 
 }  // namespace grape::capi

@@ -4,7 +4,6 @@ capi_sources = files(
   'database.cc', 'error.cc', 'handle.cc', 'health.cc',
   'make_operation.cc', 'message.cc', 'options.cc', 'register_embedder.cc', 'request.cc',
   'rest.cc', 'simple_read.cc', 'simple_write.cc', 'submit.cc', 'texts.cc', 'values.cc', 'version.cc',
-  'deprecated_functions.cc', 'deprecated/old_error.cc',
   'remote/backup_receiver.cc', 'remote/heartbeat.cc', 'remote/host_transport.cc', 'remote/protocol.cc',
   'remote/server_link.cc', 'remote/url.cc',
   'shared/connection.cc', 'shared/operation.cc', 'shared/protocol.cc', 'shared/server.cc',

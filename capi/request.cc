@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "capi/deprecated/old_error.h"
 #include "capi/guard.h"
 #include "capi/requests.h"
 #include "core/base/limits.h"
@@ -102,7 +101,6 @@ grape_status grape_request(grape_db* db, uint32_t encoding, const void* request,
     namespace capi = grape::capi;
     capi::clear_buffer(reply);
     return capi::guard(error, [&]() -> grape::base::Status {
-        GRAPE_TRY(capi::deprecated::check_encoding(encoding, error));
         capi::OperationOf<capi::SendRequest> operation(
             capi::Message{encoding, static_cast<const char*>(request), request_bytes, blobs,
                           blob_count},

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "capi/completion_queue.h"
-#include "capi/deprecated/old_error.h"
 #include "capi/guard.h"
 #include "capi/handle.h"
 #include "capi/requests.h"
@@ -24,13 +23,12 @@ using base::Status;
 // request was rejected.
 class Completion {
   public:
-    Completion(grape_completion_fn done, void* ctx, void (*ctx_free)(void*), bool is_old)
-        : done_(done), ctx_(ctx), ctx_free_(ctx_free), is_old_(is_old) {}
+    Completion(grape_completion_fn done, void* ctx, void (*ctx_free)(void*))
+        : done_(done), ctx_(ctx), ctx_free_(ctx_free) {}
     Completion(Completion&& other) noexcept
         : done_(other.done_),
           ctx_(other.ctx_),
           ctx_free_(std::exchange(other.ctx_free_, nullptr)),
-          is_old_(other.is_old_),
           queue_(other.queue_),
           result_(std::move(other.result_)) {}
     Completion& operator=(Completion&&) = delete;
@@ -48,9 +46,7 @@ class Completion {
     // Takes ownership of the reply.
     void deliver(uint64_t ticket, const grape_error& error, grape_buffer& reply) noexcept {
         if (done_ != nullptr) {
-            grape_error passed = error;
-            if (is_old_) deprecated::to_old_layout(passed);
-            done_(ctx_, error.status, &reply, &passed);  // may take ownership of the reply
+            done_(ctx_, error.status, &reply, &error);  // may take ownership of the reply
             return grape_buffer_release(&reply);
         }
         result_.front().completion = {ticket, ctx_, reply, error};
@@ -62,7 +58,6 @@ class Completion {
     grape_completion_fn done_;
     void* ctx_;
     void (*ctx_free_)(void*);
-    bool is_old_;  // the caller has the grape_error of version 0.1
     CompletionQueue* queue_ = nullptr;
     std::list<UncollectedResult> result_;  // one element if there is no function
 };
@@ -212,9 +207,8 @@ grape_status grape_submit(grape_db* db, uint32_t encoding, const void* request,
                           grape_completion_fn done, void* ctx, void (*ctx_free)(void* ctx),
                           uint64_t* ticket, grape_error* error) noexcept {
     if (ticket != nullptr) *ticket = 0;
-    capi::Completion completion(done, ctx, ctx_free, capi::deprecated::has_old_layout(error));
+    capi::Completion completion(done, ctx, ctx_free);
     return capi::guard(error, [&]() -> grape::base::Status {
-        GRAPE_TRY(capi::deprecated::check_encoding(encoding, error));
         const capi::Message message{encoding, static_cast<const char*>(request), request_bytes,
                                     blobs, blob_count};
         return capi::submit(db, message, std::move(completion), ticket);

@@ -723,19 +723,6 @@ class Database {
         return failure.status(grape_cancel(db_, ticket, failure.out()));
     }
 
-    // --- deprecated names of delete_collection(), get() and delete_points() ---
-
-    GRAPE_DEPRECATED Status drop_collection(const std::string& name) {
-        return delete_collection(name);
-    }
-    GRAPE_DEPRECATED Result<std::string> payload(const std::string& collection,
-                                                 std::uint64_t id) const {
-        return get(collection, id);
-    }
-    GRAPE_DEPRECATED Status remove(const std::string& collection, Slice<std::uint64_t> ids) {
-        return delete_points(collection, ids);
-    }
-
   private:
     static constexpr std::size_t kLimitMax = 1000000;
     using Log = std::function<void(std::int32_t, const char*)>;

@@ -51,9 +51,7 @@ void write_json(const ExplainReply::Condition& in, JsonWriter& out) {
     write_json(in.about, out.key("about"));
     write_estimate(in, out);
     write_json(in.matches_min, out.key("matches_min"));
-    write_json(in.matches_min, out.key("surely"));
     write_json(in.matches_max, out.key("matches_max"));
-    write_json(in.matches_max, out.key("possibly"));
     out.end_object();
 }
 
@@ -71,9 +69,7 @@ void write_json(const ExplainReply& in, JsonWriter& out) {
     out.begin_object();
     write_json(in.points, out.key("points"));
     write_json(in.matches_min, out.key("matches_min"));
-    write_json(in.matches_min, out.key("surely"));
     write_json(in.matches_max, out.key("matches_max"));
-    write_json(in.matches_max, out.key("possibly"));
     write_reads_payloads(in, out.key("reads_payloads"));
     write_json(in.search, out.key("search"));
     if (is_set(in.recall)) write_json(in.recall, out.key("recall"));
@@ -129,8 +125,6 @@ void write_json(const CollectionInfo& in, JsonWriter& out) {
     write_json(in.heap_bytes, out.key("heap_bytes"));
     write_json(in.version, out.key("version"));
     write_history_hash(in, out.key("history_hash"));
-    write_json(in.unflushed_vectors, out.key("tail_points"));
-    write_json(in.version, out.key("last_commit"));
     write_by_key(
         in.graphs, [](const auto& each) { return each.vector; }, out.key("graphs"));
     if (is_set(in.result_cache)) write_json(in.result_cache, out.key("result_cache"));
@@ -166,9 +160,6 @@ void write_json(const DatabaseInfoReply& in, JsonWriter& out) {
     write_json(in.compactions_done, out.key("compactions_done"));
     write_json(in.vectors_flushed, out.key("vectors_flushed"));
     write_json(in.vectors_compacted, out.key("vectors_compacted"));
-    write_json(in.compactions_started, out.key("merges_started"));
-    write_json(in.compactions_done, out.key("merges_done"));
-    write_json(in.vectors_compacted, out.key("vectors_merged"));
     write_json(in.points_purged, out.key("points_purged"));
     write_json(in.graphs_started, out.key("graphs_started"));
     write_json(in.graphs_done, out.key("graphs_done"));
@@ -189,7 +180,6 @@ void write_json(const DatabaseInfoReply& in, JsonWriter& out) {
     write_hit_rate(in, out);
     out.end_object();
     write_json(in.discarded_log_bytes, out.key("discarded_log_bytes"));
-    write_json(in.discarded_log_bytes, out.key("recovered_tail_bytes"));
     out.end_object();
 }
 

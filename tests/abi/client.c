@@ -1,5 +1,4 @@
-/* A program for version 0.1 that calls every function. It is compiled with the header of that
- * version. */
+/* A program that calls the basic functions. It is compiled with the header of version 0.5. */
 #include <stdio.h>
 #include <string.h>
 

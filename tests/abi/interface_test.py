@@ -9,7 +9,7 @@ import tempfile
 import unittest
 
 ROOT, FLATC = sys.argv[1:3]
-VERSIONS = ["0.1", "0.3", "0.4", "0.5"]
+VERSIONS = ["0.5"]
 HERE = os.path.join(ROOT, "tests", "abi")
 FUNCTION = re.compile(r"^GRAPE_API\b[^;(]*\bgrape_\w+\s*\([^;]*?\)(?= GRAPE_NOEXCEPT;)", re.M)
 

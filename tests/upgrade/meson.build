@@ -1,4 +1,4 @@
-# Tests the databases and commands of version 0.1.
+# Tests the databases of version 0.1.
 upgrade_args = ['pytest', files('upgrade_test.py')]
 upgrade_variables = {'GRAPE_PROGRAM': grape_program.full_path()}
 interrupt = []

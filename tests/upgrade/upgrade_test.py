@@ -1,4 +1,4 @@
-"""Tests the databases and commands of version 0.1.
+"""Tests the databases of version 0.1.
 
 make_databases.py has written the databases. With GRAPE_ALL_CALLS=1, the upgrade is interrupted at every call that
 changes a file, instead of a sample.
@@ -14,7 +14,7 @@ import tarfile
 from pathlib import Path
 
 import pytest
-from cli_support import files_of, fill, flip_byte, grape, start
+from cli_support import files_of, flip_byte, grape, start
 from old_databases_test import expect_same
 from programs import built
 from sample_database import request
@@ -162,18 +162,3 @@ def a_stale_copy_does_not_replace_newer_data(folder):
     grape(work, "create", "db", "later", "--dim", 2)
     (work / "copy").rename(work / "db/GRAPE.upgrade")
     grape(work, "count", "db", "later")
-
-
-def old_commands_and_members_work(folder):
-    def index_in(*words):
-        condition = json.dumps({"must": {"key": "word", "match": {"value": "oak"}}})
-        return grape(folder, "inspect", *words, "--filter", condition, "--json").json()["conditions"][0]["index"]
-
-    fill(folder)
-    grape(folder, "create-index", "db", "c", "word")
-    assert index_in("db", "--plan", "c", "-k", 3) == "keyword"
-    assert grape(folder, "drop-index", "db", "c", "word", "--json").json()["dropped"] == "word"
-    assert index_in("--plan=c", "db") is None
-    info = request(folder, {"database_info": {}})[0]
-    assert info["recovered_tail_bytes"] == 0
-    assert {"merges_started", "merges_done", "vectors_merged"} <= info["background"].keys()

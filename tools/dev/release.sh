@@ -1,4 +1,4 @@
-# The commands check-release, workflow, old-tests, simulate and systems. Sourced by ./dev.
+# The commands check-release, workflow, simulate and systems. Sourced by ./dev.
 # shellcheck shell=bash
 
 SYSTEMS=(debian-12-root debian-12-user debian-13-root debian-13-user)
@@ -15,7 +15,6 @@ soak              ./dev soak --minutes 60
 fuzz              ./dev fuzz 300
 simulator         ./dev simulate
 upgrades/rolling  ./dev upgrade-cluster
-upgrades/programs ./dev old-tests
 upgrades/faults   ./dev cluster-faults
 clients           ./dev clients
 moves             ./dev moves
@@ -41,15 +40,6 @@ verb_workflow() {
     from_conda actionlint linux-64 actionlint=1.7.12
     "$KITS/actionlint/bin/actionlint" .github/workflows/*.yml
     say "actionlint finds no problem"
-}
-
-verb_old-tests() {
-    need_packages "${TEST_PACKAGES[@]}"
-    need_test_packages scripts
-    need_test_tools scripts
-    configure_test
-    build test
-    "$BUILD/python/bin/python3" -B tests/upgrade/old_tests.py "$@"
 }
 
 # verb_simulate [SEEDS]: the first seed is random, and the simulator prints it.

@@ -12,8 +12,6 @@ usage: ./dev COMMAND [OPTION...]
   cluster              start three nodes with the data of the demo, kill one, and show that
                        searches and writes go on
   upgrade-cluster      upgrade clusters of 0.3 and 0.4 node by node; needs the git history
-  old-tests [NAME...]  run the tests of version 0.4 against today's packages and command; needs the
-                       git history
   cluster-faults [--only PATTERN]
                        kill, pause and partition nodes at each step of a move, a split and an
                        upgrade; needs the git history

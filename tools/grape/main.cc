@@ -7,7 +7,6 @@
 #include "core/base/system/command/environment.h"
 #include "core/base/utf8.h"
 #include "tools/grape/command_table.h"
-#include "tools/grape/deprecated_commands.h"
 #include "tools/grape/pages/pages.h"
 #include "tools/grape/support/output.h"
 #include "tools/grape/syntax/arguments.h"
@@ -34,7 +33,6 @@ support::Exit run_program(std::vector<std::string> words, support::Output& out) 
         support::write_to_stderr(pages::help_text(listed_commands()));
         return support::Exit::usage;
     }
-    replace_deprecated_command(words);
     const std::string first = words[0];
     words.erase(words.begin());
     if (first == "--help" || first == "-h") {

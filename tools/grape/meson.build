@@ -33,7 +33,7 @@ readers_dep = declare_dependency(link_with: readers_lib, include_directories: gr
 # `grape inspect` reads database files directly, so it links the code of the file formats.
 grape_program_deps = [readers_dep, core_dep, utf8proc_dep]
 grape_program = executable('grape',
-  'command_table.cc', 'deprecated_commands.cc', 'help_commands.cc', 'main.cc', 'point_commands.cc',
+  'command_table.cc', 'help_commands.cc', 'main.cc', 'point_commands.cc',
   'commands/points_output.cc', 'commands/run_archive.cc',
   'commands/run_backup.cc', 'commands/run_change.cc', 'commands/run_change_key.cc',
   'commands/run_check.cc', 'commands/run_cluster.cc', 'commands/run_create.cc', 'commands/run_explain.cc',

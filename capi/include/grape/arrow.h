@@ -2,7 +2,7 @@
  *
  * These functions use Arrow's C data interface, so neither the program nor Grape has to link a
  * library of Arrow. A batch is a struct array, whose children are its columns. The conventions of
- * grape.h apply, and docs/import-reference.md lists the types. Added in version 0.4.
+ * grape.h apply, and docs/import-reference.md lists the types.
  */
 #ifndef GRAPE_ARROW_H
 #define GRAPE_ARROW_H

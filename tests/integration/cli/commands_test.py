@@ -63,10 +63,9 @@ def indexes_come_and_go_and_plans_show_them(folder):
     assert shown["reads_payloads"] is False and shown["search"] in ("rows", "scan")
     assert shown["conditions"] == [{"condition": "must[0]", "about": "word", "index": "keyword",
                                     "min": 1, "expected": 1, "max": 1, "matches_min": 1,
-                                    "matches_max": 1, "surely": 1, "possibly": 1}]
+                                    "matches_max": 1}]
     grape(folder, "create-index", "db", "c", "kind.a", "--type", "integer")
-    assert grape(folder, "delete-index", "db", "c", "word", "--json").json() == \
-        {"deleted_index": "word", "dropped": "word"}
+    assert grape(folder, "delete-index", "db", "c", "word", "--json").json() == {"deleted_index": "word"}
     assert "reads payloads to decide" in grape(folder, *plan).out
     grape(folder, "create-index", "db", "c", "word", "--type", "far", code=2, text="keyword")
     grape(folder, "explain", "db", "nobody", code=3, text="nobody")

@@ -104,8 +104,7 @@ support::Exit run_delete_index(const syntax::Arguments& arguments, support::Outp
     Session session(arguments, requests::Access::write);
     session.on_collection("delete_field_index", "\"field_name\":" + support::quote(field));
     session.close();
-    const std::string quoted = support::quote(field);
-    out.line(out.json() ? "{\"deleted_index\":" + quoted + ",\"dropped\":" + quoted + "}"
+    out.line(out.json() ? "{\"deleted_index\":" + support::quote(field) + "}"
                         : "deleted the index of '" + field + "'");
     return support::Exit::ok;
 }

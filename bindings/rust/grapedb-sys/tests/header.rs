@@ -11,8 +11,7 @@ const DECLARATIONS: &str = include_str!("../src/declarations.rs");
 
 #[test]
 fn all_functions_are_declared() {
-    let current = HEADER.split("GRAPE_API ").filter(|text| !text.starts_with("GRAPE_DEPRECATED"));
-    let names = current.skip(1).filter_map(|text| {
+    let names = HEADER.split("GRAPE_API ").skip(1).filter_map(|text| {
         let before =
             text.split('(').find(|part| part.contains("grape_") && !part.contains("__"))?;
         before.rsplit([' ', '*']).next()

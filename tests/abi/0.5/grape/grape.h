@@ -18,7 +18,6 @@
  *   14  Change feed          grape_changes
  *   15  Health and repair    grape_health, grape_salvage, grape_change_key,
  *                            grape_describe_archive, grape_restore_collection
- *   16  Deprecated names     functions of version 0.1
  *
  * 1  Example
  * ----------
@@ -987,64 +986,6 @@ GRAPE_API GRAPE_CHECKED grape_status grape_restore_collection(grape_db* db, cons
 GRAPE_API GRAPE_CHECKED grape_status grape_change_key(const char* path, const char* key,
                                                       const char* new_key,
                                                       grape_error* error) GRAPE_NOEXCEPT;
-
-/* 16  Deprecated names
- * --------------------
- * For programs that were written for version 0.1; see docs/upgrading.md. Define GRAPE_DEPRECATED as
- * empty to use them without warnings. */
-#ifndef GRAPE_DEPRECATED
-#ifdef __GNUC__
-#define GRAPE_DEPRECATED __attribute__((deprecated))
-#else
-#define GRAPE_DEPRECATED
-#endif
-#endif
-
-enum { GRAPE_END = 1 /* no function returns it */ };
-
-/** Use grape_create_collection(). */
-GRAPE_API GRAPE_DEPRECATED grape_status
-grape_create_collection_simple(grape_db* db, const char* name, uint32_t dim, int32_t distance,
-                               grape_error* error) GRAPE_NOEXCEPT;
-
-/** Use grape_delete_collection(). */
-GRAPE_API GRAPE_DEPRECATED grape_status
-grape_drop_collection_simple(grape_db* db, const char* name, grape_error* error) GRAPE_NOEXCEPT;
-
-/** Use grape_upsert(). */
-GRAPE_API GRAPE_DEPRECATED grape_status grape_upsert_simple(
-    grape_db* db, const char* collection, const uint64_t* ids, const float* vectors, size_t count,
-    uint32_t dim, const char* const* payloads_json, grape_error* error) GRAPE_NOEXCEPT;
-
-/** Use grape_search(). */
-GRAPE_API GRAPE_DEPRECATED grape_status grape_search_simple(grape_db* db, const char* collection,
-                                                            const float* vector, uint32_t dim,
-                                                            size_t k, uint64_t* ids, float* scores,
-                                                            size_t* found,
-                                                            grape_error* error) GRAPE_NOEXCEPT;
-
-/** Use grape_get(). */
-GRAPE_API GRAPE_DEPRECATED grape_status grape_get_payload_simple(grape_db* db,
-                                                                 const char* collection,
-                                                                 uint64_t id, grape_buffer* out,
-                                                                 grape_error* error) GRAPE_NOEXCEPT;
-
-/** Use grape_delete(). */
-GRAPE_API GRAPE_DEPRECATED grape_status grape_delete_simple(grape_db* db, const char* collection,
-                                                            const uint64_t* ids, size_t count,
-                                                            grape_error* error) GRAPE_NOEXCEPT;
-
-/** Use grape_count(). */
-GRAPE_API GRAPE_DEPRECATED grape_status grape_count_simple(grape_db* db, const char* collection,
-                                                           uint64_t* count,
-                                                           grape_error* error) GRAPE_NOEXCEPT;
-
-/** Use grape_request(). This function accepts only the request scroll_points. */
-GRAPE_API GRAPE_DEPRECATED grape_status grape_scroll(grape_db* db, uint32_t encoding,
-                                                     const void* request, size_t request_bytes,
-                                                     const grape_blob* blobs, size_t blob_count,
-                                                     grape_buffer* out,
-                                                     grape_error* error) GRAPE_NOEXCEPT;
 
 #ifdef __cplusplus
 }

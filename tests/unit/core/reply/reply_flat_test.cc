@@ -271,7 +271,7 @@ TEST(EncodeReply, returns_a_query_plan_as_json) {
     const auto* reply = sent.get()->body_as_ExplainReply();
     ASSERT_NE(reply, nullptr);
     EXPECT_EQ(reply->plan()->str(),
-              R"({"points":5,"matches_min":1,"surely":1,"matches_max":2,"possibly":2,)"
+              R"({"points":5,"matches_min":1,"matches_max":2,)"
               R"("reads_payloads":true,"search":"scan","conditions":[]})");
 }
 

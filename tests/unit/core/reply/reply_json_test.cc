@@ -167,7 +167,7 @@ TEST(ReplyJson, collection_info_has_qdrants_shape) {
               R"("replication_factor":1,"write_consistency_factor":1,"on_disk_payload":true},)"
               R"("metadata":{"owner":"x"}},"payload_schema":{},"grape":{"vectors_count":2,)"
               R"("unflushed_vectors":0,"file_bytes":0,"heap_bytes":0,"version":8,)"
-              R"("history_hash":"0123456789abcdef","tail_points":0,"last_commit":8,)"
+              R"("history_hash":"0123456789abcdef",)"
               R"("graphs":{"":{"layout":"fast","file_bytes":4096,"default_ef":64,)"
               R"("method":"graph","codes":"bytes"}}}})");
     info.config.vectors[0].name = "v";
