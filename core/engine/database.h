@@ -43,9 +43,6 @@ struct OpenOptions {
     bool is_replica = false;
     // For a replica: gets the automatic payload indexes that it needs, on the background thread.
     std::function<void(const request::CreateFieldIndex&)> propose_index;
-    // For a replica: whether all nodes can read payload files, which copies of it would contain.
-    // Called on any thread. Empty: yes.
-    std::function<bool()> allows_payload_files;
     request::Durability durability = request::Durability::full;
     uint32_t group_delay_ms = 10;         // maximum time until a sync, with Durability::group
     uint64_t memory_bytes_max = 0;        // maximum memory of this database; 0: no limit

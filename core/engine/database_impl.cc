@@ -31,7 +31,6 @@ DatabaseImpl::DatabaseImpl(const OpenOptions& options)
     services_.clock = options.clock == nullptr ? &base::Clock::system() : options.clock;
     services_.logger = options.logger;
     services_.is_replica = options.is_replica;
-    services_.allows_payload_files = options.allows_payload_files;
     services_.has_low_priority = options.has_low_priority;
     services_.build_threads_max = options.build_threads_max;
 }

@@ -144,9 +144,6 @@ struct Fusion {
     enum class Kind : uint8_t { rrf, dbsf } kind = Kind::rrf;
     uint32_t k = 2;                          // rrf only
     std::vector<float> weights;              // one for each prefetch, or empty
-    static constexpr size_t first_late = 3;  // see net/cluster/codec.h
-    // Has no effect. Nodes of version 0.4 send it.
-    std::optional<bool> prefers_larger = std::nullopt;
 };
 struct RandomSample {};
 // Ranks points by the words in the payload field `using`.

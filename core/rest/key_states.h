@@ -22,8 +22,6 @@ class KeyStates {
                                              const std::string& tag) = 0;
     virtual base::Status change_key_state(const std::string& collection, const std::string& tag,
                                           KeyState from, KeyState to) = 0;
-    // Returns false while a shard may not know that an empty tag in `has_id` stands for all keys.
-    virtual bool knows_empty_tags() const = 0;
 };
 
 // Returns the tags and states of all keys in `qdrant_settings`.

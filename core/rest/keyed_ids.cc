@@ -4,7 +4,6 @@
 #include <map>
 
 #include "core/base/check.h"
-#include "core/rest/key_states.h"
 #include "core/rest/keyed_request.h"
 
 namespace grape::rest {
@@ -81,20 +80,6 @@ Status find_in_shards(const std::string& collection, std::span<const PointId> id
     return {};
 }
 
-// For the shards of older versions, which are asked for each pair of an id and a tag.
-Status find_by_pairs(const std::string& collection, std::span<const PointId> ids,
-                     std::span<const std::string> tags, StoredIds& found, const Execute& execute) {
-    const size_t step = std::max<size_t>(1, kPairsMax / ids.size());
-    for (size_t first = 0; first < tags.size(); first += step) {
-        const auto some = tags.subspan(first, std::min(step, tags.size() - first));
-        GRAPE_ASSIGN(
-            reply::PointsReply reply,
-            run_own(request::GetPoints{collection, stored_ids(ids, some), {}, {}}, execute));
-        for (reply::ReplyPoint& each : reply.points) found[first_of(each.id)].push_back(each.id);
-    }
-    return {};
-}
-
 }  // namespace
 
 std::vector<PointId> stored_ids(std::span<const PointId> ids, std::span<const std::string> tags) {
@@ -119,10 +104,6 @@ query::HasId has_id_in_any_key(std::span<const PointId> ids) {
     return has_stored_id(ids, {&empty, 1});
 }
 
-bool knows_empty_tags(const Execute& execute) {
-    return execute.key_states == nullptr || execute.key_states->knows_empty_tags();
-}
-
 Result<std::vector<PointId>> candidates_of(const std::string& collection,
                                            std::span<const PointId> ids,
                                            const request::ShardKeys& keys,
@@ -140,8 +121,7 @@ Result<std::vector<PointId>> candidates_of(const std::string& collection,
         in_order.push_back(&found[*first]);
     }
     if (distinct.empty()) return distinct;
-    const auto ask_shards = knows_empty_tags(execute) ? find_in_shards : find_by_pairs;
-    GRAPE_TRY(keys.has_own_shards ? ask_shards(collection, distinct, tags, found, execute)
+    GRAPE_TRY(keys.has_own_shards ? find_in_shards(collection, distinct, tags, found, execute)
                                   : find_in_pages(collection, found, execute));
     std::vector<PointId> out;
     for (size_t i = 0; i < distinct.size(); ++i) {

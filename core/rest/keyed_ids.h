@@ -14,9 +14,8 @@ std::vector<payload::PointId> stored_ids(std::span<const payload::PointId> ids,
 // Returns a condition for the points with these ids and one of the tags.
 query::HasId has_stored_id(std::span<const payload::PointId> ids,
                            std::span<const std::string> tags);
-// The same for all tags, with one entry for each id. Only reads can use it, if knows_empty_tags().
+// The same for all tags, with one entry for each id. Only reads can use it.
 query::HasId has_id_in_any_key(std::span<const payload::PointId> ids);
-bool knows_empty_tags(const Execute& execute);
 // As stored_ids(), but if these are many, it leaves out those without a point. One remains for each
 // id, so that strict mode counts it. `tags` must be sorted.
 base::Result<std::vector<payload::PointId>> candidates_of(const std::string& collection,

@@ -87,7 +87,6 @@ Result<Tags> selected_tags(const JsonValue& selector, const Tags& all) {
 struct KeyScope {
     request::ShardKeysPtr keys;  // null: the collection has none
     std::optional<Tags> selected;
-    bool knows_empty_tags = false;
 
     const Tags& tags() const { return selected ? *selected : keys->tags; }
 
@@ -99,8 +98,7 @@ struct KeyScope {
             [this](const query::Condition& each) -> std::optional<query::Condition> {
             const auto* given = std::get_if<query::HasId>(&each);
             if (given == nullptr) return std::nullopt;
-            return knows_empty_tags && !selected ? has_id_in_any_key(given->ids)
-                                                 : has_stored_id(given->ids, tags());
+            return selected ? has_stored_id(given->ids, *selected) : has_id_in_any_key(given->ids);
         };
         if (filter == nullptr || keys == nullptr) return;
         if (const FilterPtr other = query::replace_conditions(*filter, replace)) filter = other;
@@ -219,7 +217,6 @@ Result<KeyScope> Translation::scope_of(const std::string& collection, const Json
         GRAPE_ASSIGN(out.selected, selected_tags(selector, out.keys->tags));
     }
     has_keys_ |= out.keys != nullptr;
-    out.knows_empty_tags = out.keys != nullptr && knows_empty_tags(execute_);
     return out;
 }
 

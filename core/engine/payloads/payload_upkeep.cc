@@ -12,10 +12,6 @@ using base::Code;
 using base::Result;
 using base::Status;
 
-bool PayloadUpkeep::may_move() const {
-    return !services_.allows_payload_files || services_.allows_payload_files();
-}
-
 bool PayloadUpkeep::is_due(const snapshot::ShardState& shard, bool is_idle) const {
     return has_payloads_to_move(shard.payloads,
                                 bytes_for_a_pass(services_.sizes, shard, is_idle)) ||
@@ -44,7 +40,6 @@ Result<bool> PayloadUpkeep::work_on(const CurrentShard& shard, bool is_idle) {
     } else if (const std::optional<FileRun> run = choose_rewrite(services_.sizes, payloads)) {
         GRAPE_TRY(rewrite_files(services_, commit_queue_, shard, *run, {}));
     } else {
-        if (!may_move()) return false;
         GRAPE_DCHECK(is_due(*shard.state, is_idle));
         GRAPE_TRY(move_payloads(services_, commit_queue_, shard.collection->number(), {}));
     }
@@ -117,7 +112,7 @@ Status PayloadUpkeep::move_all(uint32_t collection, index::StopToken stop) {
 Status PayloadUpkeep::settle(uint32_t collection, index::StopToken stop) {
     if (services_.is_in_memory) return {};
     GRAPE_TRY(rewrite_dead(collection, stop));
-    if (may_move()) GRAPE_TRY(move_all(collection, stop));
+    GRAPE_TRY(move_all(collection, stop));
     // Each join leaves fewer files. Other rewrites are left to the background.
     for (size_t files = SIZE_MAX;;) {
         services_.snapshots.reclaim();

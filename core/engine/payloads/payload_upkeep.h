@@ -26,7 +26,6 @@ class PayloadUpkeep {
     base::Status settle(uint32_t collection, index::StopToken stop);
 
   private:
-    bool may_move() const;
     bool is_due(const snapshot::ShardState& shard, bool is_idle) const;
     base::Result<bool> work_on(const CurrentShard& shard, bool is_idle);
     base::Status rewrite_dead(uint32_t collection, index::StopToken stop);

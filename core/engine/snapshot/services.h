@@ -63,7 +63,6 @@ struct Services {
     std::atomic<uint64_t> removed_bytes{0};
     std::atomic<bool> needs_version_0_4{false},
         has_payload_files{false};                // flags in the file GRAPE
-    std::function<bool()> allows_payload_files;  // as in OpenOptions
     uint64_t discarded_log_bytes = 0;            // incomplete writes discarded at open
 
     // Cached results of filter conditions on segments of payload indexes.

@@ -44,7 +44,6 @@ GRAPE_SIZE_IN_FORMAT_0(reply::DatabaseInfoReply, 26);
 GRAPE_SIZE_IN_FORMAT_0(reply::ExplainReply, 6);
 GRAPE_SIZE_IN_FORMAT_0(request::CollectionConfig, 11);
 GRAPE_SIZE_IN_FORMAT_0(request::FieldSchema, 12);
-GRAPE_SIZE_IN_FORMAT_0(request::Fusion, 3);
 GRAPE_SIZE_IN_FORMAT_0(request::Prefetch, 8);
 GRAPE_SIZE_IN_FORMAT_0(request::Request, 6);
 GRAPE_SIZE_IN_FORMAT_0(request::RequestBody, 42);

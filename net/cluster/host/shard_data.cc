@@ -136,7 +136,6 @@ engine::OpenOptions ShardData::open_options(const base::Path& directory) const {
     options.sizes.graph_vectors_min /= options.sizes.shard_divisor;
     options.sizes.automatic_reads_min /= options.sizes.shard_divisor;
     options.sizes.is_random_part = node_.is_random_part;
-    options.allows_payload_files = [this] { return node_.format() >= 5; };
     return options;
 }
 

@@ -295,8 +295,6 @@ class ClusterNode final : public call::Cluster {
         return host_.change_catalogue(step, kUnavailableMs).status;
     }
 
-    bool knows_empty_tags() const override { return host_.view()->catalogue->format >= 5; }
-
     Status check_ready() const override {
         GRAPE_TRY(host_.check_running());
         GRAPE_TRY(host_.check_not_sought());

@@ -142,26 +142,6 @@ TEST_F(PayloadFiles, take_all_but_small_payloads_from_the_store) {
     EXPECT_EQ(storage::read_bytes(path() + "/GRAPE")[12] & 8, 8);
 }
 
-TEST_F(PayloadFiles, wait_until_all_nodes_can_read_them) {
-    open();
-    put(0, 50);
-    EXPECT_EQ(payloads_in_store(), 50U);
-    OpenOptions options;
-    options.path = path();
-    options.sizes = eager_sizes();
-    options.background = false;
-    bool allows = false;
-    options.allows_payload_files = [&allows] { return allows; };
-    const std::unique_ptr<Database> database = Database::open(options).value();
-    const request::Request optimize = *request::decode::decode_request_json(kOptimize, {});
-    for (const bool each : {false, true}) {
-        allows = each;
-        ASSERT_TRUE(database->execute(optimize).ok());
-        EXPECT_EQ(!files().empty(), allows);
-        EXPECT_EQ((storage::read_bytes(path() + "/GRAPE")[12] & 8) != 0, allows);
-    }
-}
-
 TEST_F(PayloadFiles, leave_no_trace_of_erased_payloads) {
     TestDatabase& database = open();
     put(0, 400);
