@@ -41,6 +41,15 @@ bool is_remainder(const std::string& path) {
     return !has("/GRAPE") && (has("/store") || has("/files") || has("/RESERVE"));
 }
 
+// The folder has copies of the rows, and SQLite's file may be private. A folder that was copied or
+// unpacked may have lost its mode.
+void make_private_folder(const std::string& path, const std::string& file) {
+    struct stat of_folder = {}, of_file = {};
+    if (::mkdir(path.c_str(), S_IRWXU) != 0 && ::stat(path.c_str(), &of_folder) == 0 &&
+        ::stat(file.c_str(), &of_file) == 0 && (of_file.st_mode & S_IROTH) == 0)
+        ::chmod(path.c_str(), of_folder.st_mode & S_IRWXU);
+}
+
 Handle open_handle(const std::string& file, bool may_create) {
     std::string path = file.empty() ? "" : file + "-grape";
     grape_open_options options = GRAPE_OPEN_OPTIONS_INIT;
@@ -57,8 +66,7 @@ Handle open_handle(const std::string& file, bool may_create) {
     grape_db* db = nullptr;
     grape_error error = GRAPE_ERROR_INIT;
     const auto open = [&] {
-        // The folder has copies of the rows, and SQLite's file may be private.
-        if (may_create) ::mkdir(path.c_str(), 0700);
+        if (may_create) make_private_folder(path, file);
         return grape_open(path.c_str(), &options, &db, &error);
     };
     grape_status status = open();

@@ -28,7 +28,9 @@ bool is_data_file(std::string_view name) {
 }  // namespace
 
 Status BackupReceiver::begin() {
-    GRAPE_ASSIGN(directory_, storage::directory::NewDirectory::create(options_.path, nullptr));
+    // Other users of this machine may have no access to the server.
+    const base::Path path = options_.path.limited_to(base::system::Permissions::owner_only());
+    GRAPE_ASSIGN(directory_, storage::directory::NewDirectory::create(path, nullptr));
     return {};
 }
 

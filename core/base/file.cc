@@ -122,7 +122,9 @@ Result<File> File::open(const Path& path, Mode mode, FileFaults* faults) {
     File file;
     file.path_ = path.text();
     file.faults_ = faults;
-    GRAPE_TRY(status_of(system::open(path.name(), access, file.descriptor_), context, path.text()));
+    const int error =
+        system::open(path.name(), access, file.descriptor_, path.permissions().bits());
+    GRAPE_TRY(status_of(error, context, path.text()));
     system::strict::note_open(file.descriptor_);
     // Nothing may fail after a file was created, because the caller would not delete it.
     if (!create) GRAPE_TRY(file.size().status());
@@ -312,6 +314,10 @@ Status replace_file(const Path& from, const Path& to) {
     return status_of(system::rename(from.name(), to.name()), "rename", to.text());
 }
 
+void restrict_permissions(const Path& path) {
+    if (!path.is_read_only()) path.permissions().restrict(path.name());
+}
+
 Status rename_directory(const Path& from, const Path& to) {
     return replace_file(from, to);
 }
@@ -334,7 +340,7 @@ Status sync_directory(const Path& path, FileFaults* faults) {
 Status make_new_directory(const Path& path, FileFaults* faults) {
     const FileOperation operation = FileOperation::make_directory;
     GRAPE_TRY(allow(faults, operation, "make directory", path));
-    const int error = system::make_directory(path.name());
+    const int error = system::make_directory(path.name(), path.permissions().bits());
     if (error == EEXIST) return Status::make_exists(path, ": exists already");
     GRAPE_TRY(status_of(error, "make directory", path.text()));
     const Status synced = catch_nomem([&] { return sync_directory(path.parent(), faults); });

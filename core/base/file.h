@@ -122,6 +122,8 @@ Status link_file(const Path& from, const Path& to, FileFaults* faults);
 Status rename_to_new(const Path& from, const Path& to);
 // Renames a file, and replaces any file with the new name.
 Status replace_file(const Path& from, const Path& to);
+// Takes the rights that the path does not allow (path.h) away from an existing file or directory.
+void restrict_permissions(const Path& path);
 // Renames a directory. The new name must be free, or that of an empty directory.
 Status rename_directory(const Path& from, const Path& to);
 // Deletes a directory if it is empty.

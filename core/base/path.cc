@@ -56,6 +56,16 @@ Result<Path> Path::bind(const std::string& marker) const {
     return bound;
 }
 
+Path Path::limited_to(system::Permissions permissions) const {
+    Path out = *this;
+    out.permissions_ = permissions_ & permissions;
+    return out;
+}
+
+Path Path::for_copy_of(const Path& source) const {
+    return limited_to(system::Permissions::of_copy(source.name(), name()));
+}
+
 Path Path::read_only() const {
     Path out = *this;
     out.is_read_only_ = true;

@@ -15,6 +15,7 @@
 
 #include "core/base/result.h"
 #include "core/base/system/files.h"
+#include "core/base/system/permissions.h"
 
 namespace grape::base {
 
@@ -30,6 +31,10 @@ class Path {
     Result<Path> bind(const std::string& marker = {}) const;
     // Returns a path through which the functions of file.h change nothing.
     Path read_only() const;
+    // These return a path through which, as through those derived from it, the functions of file.h
+    // create files and folders with at most these permissions, or with those of a copy of `source`.
+    Path limited_to(system::Permissions permissions) const;
+    Path for_copy_of(const Path& source) const;
     // Whether the marker was deleted or replaced.
     bool is_deleted() const;
     // Makes is_deleted() true from now on, for files that were overwritten in place.
@@ -44,6 +49,7 @@ class Path {
     // Whether this is the result of bind() itself.
     bool is_bound_directory() const { return anchor_ != nullptr && start_ > text_.size(); }
     bool is_read_only() const { return is_read_only_; }
+    system::Permissions permissions() const { return permissions_; }
     // For messages. A bound directory may have another name by now.
     const std::string& text() const { return text_; }
     // For the functions of system/files.h. Valid as long as this object.
@@ -56,6 +62,7 @@ class Path {
     std::string text_;
     std::shared_ptr<const Anchor> anchor_;
     size_t start_ = 0;  // of the part of `text_` that is below the anchor
+    system::Permissions permissions_;
     bool is_read_only_ = false;
 };
 

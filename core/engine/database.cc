@@ -90,7 +90,10 @@ base::MemoryHold Database::hold_memory() const {
 }
 
 base::Status Database::back_up(const backup::BackupOptions& options) const {
-    return impl()->back_up(options);
+    backup::BackupOptions own = options;
+    if (archive::kHasArchives && impl_ == nullptr)
+        own.path = own.path.for_copy_of(archive_->progress().address);
+    return impl()->back_up(own);
 }
 
 base::Status Database::restore_collection(Database& source, const RestoreOptions& options) {

@@ -35,6 +35,7 @@ Result<std::string> salvage_database(const std::string& from, const std::string&
     if (to.empty()) return source->report().to_json();
     OpenOptions options;
     options.path = to.substr(0, to.find_last_not_of(base::system::kSeparators) + 1) + ".unfinished";
+    options.path = options.path.for_copy_of(from);
     options.key = key;
     options.background = false;
     options.durability = request::Durability::none;

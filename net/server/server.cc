@@ -99,7 +99,7 @@ Status Server::start() {
 Status Server::open_database() {
     const settings::Settings& settings = services_.settings;
     engine::OpenOptions options;
-    if (services_.cluster == nullptr) options.path = settings.storage_path;
+    if (services_.cluster == nullptr) options.path = call::storage_directory(settings);
     options.shared = services_.cluster == nullptr && settings.shares &&
                      !engine::names_archive(settings.storage_path);
     if (services_.cluster == nullptr) options.archive = settings.archive;

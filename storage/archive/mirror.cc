@@ -13,10 +13,12 @@ using base::Status;
 
 Result<std::unique_ptr<Mirror>> Mirror::open(const std::string& folder,
                                              std::shared_ptr<objects::ObjectStore> source) {
-    const std::string own = base::cat(folder, "/copy-", base::checksum(source->address()));
+    const base::Path own = base::Path(folder).for_copy_of(source->address()) /
+                           base::cat("copy-", base::checksum(source->address()));
     auto mirror = std::make_unique<Mirror>();
     GRAPE_TRY(mirror->lock_.take(own));
-    objects::remove_unfinished_uploads(own);
+    base::restrict_permissions(own);
+    objects::remove_unfinished_uploads(own.text());
     mirror->source_ = std::move(source);
     mirror->copy_ = objects::make_folder_store(own);
     const auto take = [&mirror](const objects::Listed& listed) {

@@ -55,6 +55,7 @@ Result<std::unique_ptr<RangeCache>> RangeCache::open(const base::Path& folder, u
         if (locked.ok()) break;
         if (locked.code() != base::Code::busy || number == kHandlesMax) return locked;
     }
+    base::restrict_permissions(cache->folder_);
     GRAPE_TRY(cache->load());
     return cache;
 }

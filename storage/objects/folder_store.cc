@@ -66,7 +66,7 @@ class FileUpload final : public Upload {
 
 class FolderStore final : public ObjectStore {
   public:
-    explicit FolderStore(const std::string& folder) : top_(folder) {}
+    explicit FolderStore(const Path& folder) : top_(folder) {}
 
     const std::string& address() const override { return top_.text(); }
     bool is_remote() const override { return false; }
@@ -161,7 +161,7 @@ Status FolderLock::take(const Path& folder, std::string_view name) {
     return {};
 }
 
-std::shared_ptr<ObjectStore> make_folder_store(const std::string& folder) {
+std::shared_ptr<ObjectStore> make_folder_store(const Path& folder) {
     return std::make_shared<FolderStore>(folder);
 }
 

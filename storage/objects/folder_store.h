@@ -10,7 +10,7 @@
 namespace grape::storage::objects {
 
 // Names have at most one slash.
-std::shared_ptr<ObjectStore> make_folder_store(const std::string& folder);
+std::shared_ptr<ObjectStore> make_folder_store(const base::Path& folder);
 // Deletes the files of uploads that a crash has interrupted. No upload may be running.
 void remove_unfinished_uploads(const std::string& folder);
 // Creates a folder with its parents.

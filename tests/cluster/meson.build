@@ -16,6 +16,7 @@ cluster_tests = {
   'page': files('page_test.py'),
   'paging': files('paging_test.py'),
   'peers': files('peers_test.py'),
+  'permissions': files('permissions_test.py'),
   'placement': files('placement_test.py'),
   'resources': files('resources_test.py'),
   'room': files('room_test.py'),

@@ -103,6 +103,12 @@ def test_each_user_has_a_private_folder(folder):
     check(db, data)
     db.close()
     assert stat.S_IMODE(os.stat(f"{folder}/a.db-grape").st_mode) == 0o700
+    os.chmod(f"{folder}/a.db-grape", 0o755)
+    os.chmod(f"{folder}/a.db", 0o600)
+    db = connect(f"{folder}/a.db")
+    check(db, data)
+    db.close()
+    assert stat.S_IMODE(os.stat(f"{folder}/a.db-grape").st_mode) == 0o700
     if os.geteuid() == 0:  # only root can give a folder away
         os.chown(f"{folder}/a.db-grape", 65534, -1)
         db = connect(f"{folder}/a.db")

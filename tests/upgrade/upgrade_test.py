@@ -17,6 +17,7 @@ import pytest
 from cli_support import files_of, flip_byte, grape, start
 from old_databases_test import expect_same
 from programs import built
+from readers import is_private, usual_umask
 from sample_database import request
 
 DAMAGED, BUSY = 7, 6
@@ -61,6 +62,16 @@ def expect_refusal(work, *words, **expected):
 def databases_give_the_answers_of_0_1(folder):
     for name in ("new", "closed", "killed", "torn", "large"):
         expect_whole(unpack(folder, name))
+
+
+def private_folders_and_files_stay_private(folder: str) -> None:
+    for pattern in ("*", "*/*"):
+        work = unpack(folder, "killed")
+        for each in (work / "db").glob(pattern):
+            each.chmod(0o700)
+        with usual_umask():
+            expect_whole(work)
+        assert is_private(work, "db/store") and is_private(work, "db/files")
 
 
 @pytest.mark.preloads

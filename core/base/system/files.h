@@ -43,7 +43,9 @@ enum class Access : uint8_t {
     directory,       // only for Name::directory; needs no permission to read on Linux
     attributes,      // only for read_attributes(); likewise
 };
-int open(Name name, Access access, Handle& out);
+// `permissions` is a mask for the mode of a new file or directory; see permissions.h.
+inline constexpr uint32_t kAllPermissions = 0777;
+int open(Name name, Access access, Handle& out, uint32_t permissions = kAllPermissions);
 void close(Handle handle);
 
 struct Attributes {
@@ -81,7 +83,7 @@ void begin_reading(Handle handle, uint64_t offset, uint64_t size_bytes);
 enum class Writing : uint8_t { check, begin, wait };
 int control_writing(Handle handle, Writing step, uint64_t offset, uint64_t size_bytes);
 
-int make_directory(Name name);
+int make_directory(Name name, uint32_t permissions = kAllPermissions);
 // Appends the names in a directory, without "." and "..".
 int list(Name name, std::vector<std::string>& out);
 int remove_file(Name name);

@@ -114,7 +114,7 @@ bool is_entry(std::string_view name) {
 }  // namespace
 
 // O_NONBLOCK keeps a FIFO from blocking the call.
-int open(Name name, Access access, Handle& out) {
+int open(Name name, Access access, Handle& out, uint32_t permissions) {
     constexpr int kNew = O_NONBLOCK | O_NOFOLLOW | O_RDWR | O_CREAT | O_EXCL;
     switch (access) {
         case Access::read:
@@ -124,7 +124,7 @@ int open(Name name, Access access, Handle& out) {
         case Access::change:
             return open_with(name, O_NONBLOCK | O_NOFOLLOW | O_RDWR, out);
         case Access::create:
-            return open_with(name, kNew, out, kFileMode);
+            return open_with(name, kNew, out, static_cast<mode_t>(kFileMode & permissions));
         case Access::temporary: {
             const int error = open_with(name, kNew, out, kPrivateMode);
             if (error == 0) remove_file(name);
@@ -267,8 +267,9 @@ int control_writing(Handle, Writing step, uint64_t, uint64_t) {
 }
 #endif
 
-int make_directory(Name name) {
-    return error_of(::mkdirat(directory_of(name), name.path, kDirectoryMode));
+int make_directory(Name name, uint32_t permissions) {
+    const auto mode = static_cast<mode_t>(kDirectoryMode & permissions);
+    return error_of(::mkdirat(directory_of(name), name.path, mode));
 }
 
 int list(Name name, std::vector<std::string>& out) {

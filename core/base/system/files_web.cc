@@ -46,7 +46,7 @@ int error_of(int result) {
 
 }  // namespace
 
-int open(Name name, Access access, Handle& out) {
+int open(Name name, Access access, Handle& out, uint32_t) {
     if (access == Access::temporary) return ENOSYS;
     const int result = access == Access::nameless
                            ? kNameless
@@ -128,7 +128,7 @@ int control_writing(Handle, Writing step, uint64_t, uint64_t) {
     return step == Writing::check ? ENOSYS : 0;
 }
 
-int make_directory(Name name) {
+int make_directory(Name name, uint32_t) {
     return error_of(grape_web_make_directory(name.directory, name.path));
 }
 

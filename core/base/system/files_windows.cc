@@ -278,7 +278,7 @@ void remove_all(FullPath& path) {
 
 }  // namespace
 
-int open(Name name, Access access, Handle& out) {
+int open(Name name, Access access, Handle& out, uint32_t) {
     constexpr DWORD kBoth = GENERIC_READ | GENERIC_WRITE;
     switch (access) {
         case Access::read:
@@ -416,7 +416,7 @@ int control_writing(Handle, Writing step, uint64_t, uint64_t) {
     return step == Writing::check ? ENOSYS : 0;
 }
 
-int make_directory(Name name) {
+int make_directory(Name name, uint32_t) {
     const FullPath path(name);
     if (path.error() != 0) return path.error();
     const int error = error_of(CreateDirectoryW(path.text(), nullptr));

@@ -3,12 +3,12 @@ system_sources = files('cpu.cc', 'float_mode.cc', 'machine.cc', 'ready_flag.cc',
   has_sharing ? 'sockets/socket_linux.cc' : 'sockets/socket_none.cc')
 system_libs = [system_threads]
 if host_machine.system() == 'windows'
-  system_sources += files('files_windows.cc', 'memory_windows.cc', 'process_windows.cc')
+  system_sources += files('files_windows.cc', 'memory_windows.cc', 'permissions_none.cc', 'process_windows.cc')
   system_libs += declare_dependency(link_args: '-lbcrypt')
 elif host_machine.system() == 'emscripten'
-  system_sources += files('files_web.cc', 'memory_web.cc', 'process_web.cc')
+  system_sources += files('files_web.cc', 'memory_web.cc', 'permissions_none.cc', 'process_web.cc')
 else
-  system_sources += files('files_posix.cc', 'fork_posix.cc', 'memory_posix.cc', 'process_posix.cc')
+  system_sources += files('files_posix.cc', 'fork_posix.cc', 'memory_posix.cc', 'permissions_posix.cc', 'process_posix.cc')
   system_libs += dl_dep
 endif
 has_strict_files = get_option('strict_files').disable_auto_if(not has_tests).allowed()

@@ -216,6 +216,16 @@ Result<Address> Address::read(std::string_view text, Use use, uint64_t now_ms) {
     return address.ok() ? address : address.status().with_context("archive");
 }
 
+void Address::take_permissions_of(const base::Path& source) {
+    if (folder.empty()) return;
+    const base::Path top = base::Path(folder).for_copy_of(source);
+    store = storage::objects::make_folder_store(top);
+    // The source may have been more open when it sent its earlier objects.
+    if (!base::exists(top / storage::archive::kHeadName)) return;
+    base::restrict_permissions(top / storage::archive::kDataFolder);
+    base::restrict_permissions(top / storage::archive::kHeadName);
+}
+
 bool names_archive(std::string_view path) {
     if (path.starts_with(kS3Scheme) || path.starts_with("archive+http://") ||
         path.starts_with("archive+https://"))

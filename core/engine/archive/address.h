@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/path.h"
 #include "storage/archive/state.h"
 
 namespace grape::engine::archive {
@@ -36,6 +37,8 @@ struct Address {
 
     // Opens no connection. `now_ms` is for times such as "-10m".
     static base::Result<Address> read(std::string_view text, Use use, uint64_t now_ms);
+    // Keeps an archive in a folder from being more open than the directory that is sent to it.
+    void take_permissions_of(const base::Path& source);
 };
 
 // Whether a path that is to be opened names an archive, and not a database.

@@ -102,6 +102,7 @@ Result<std::unique_ptr<Archiver>> Archiver::open(snapshot::Services& services,
                                   base::exists(base::Path(given.folder) / "GRAPE")))
         return Status::make_invalid("archive: ", given.folder,
                                     " is a database, or inside this one");
+    given.take_permissions_of(services.directory);
     std::unique_ptr<Archiver> archiver(new Archiver(services, std::move(given)));
     {
         constexpr std::string_view kOnce = "take_over=true";
@@ -121,8 +122,8 @@ Status Archiver::open_tier() {
     const uint64_t limit = address_.disk_bytes_max;
     GRAPE_ASSIGN(const bool has_stubs, Tier::has_stubs(files));
     if (limit == 0 && !has_stubs) return clear_unused_cache(services_.directory);
-    GRAPE_ASSIGN(auto cache, storage::archive::RangeCache::open(services_.directory / "cache",
-                                                                cache_bytes_for(limit)));
+    const base::Path folder = (services_.directory / "cache").for_copy_of(services_.directory);
+    GRAPE_ASSIGN(auto cache, storage::archive::RangeCache::open(folder, cache_bytes_for(limit)));
     fetcher_ = std::make_shared<storage::archive::Fetcher>(
         address_.store, std::move(cache), [deadline_us = deadline_us_, store = address_.store] {
             return check_time(*deadline_us, store->address());

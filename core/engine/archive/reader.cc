@@ -16,8 +16,10 @@ Result<std::unique_ptr<stored::RangeCache>> cache_for(const Address& address,
                                                       uint64_t memory_bytes_max) {
     constexpr uint64_t kDiskBytes = 1u << 30, kMemoryBytes = 128u << 20;
     const uint64_t wanted = address.cache_bytes_max;
-    if (!address.cache.empty())
-        return stored::RangeCache::open(address.cache, wanted != 0 ? wanted : kDiskBytes);
+    if (!address.cache.empty()) {
+        const base::Path folder = base::Path(address.cache).for_copy_of(address.store->address());
+        return stored::RangeCache::open(folder, wanted != 0 ? wanted : kDiskBytes);
+    }
     if (!address.store->is_remote()) return std::unique_ptr<stored::RangeCache>();
     // A reader leaves the part of the limit for unflushed vectors free.
     const uint64_t usual = memory_bytes_max == 0 ? kMemoryBytes : memory_bytes_max / 8;

@@ -84,6 +84,7 @@ Status Backup::run() {
                      storage::directory::read_identity(directory_));
         id = identity.database_id;
     }
+    if (!directory_.empty()) options_.path = options_.path.for_copy_of(directory_);
     GRAPE_ASSIGN(const std::unique_ptr<storage::directory::NewDirectory> made,
                  storage::directory::NewDirectory::create(options_.path, options_.faults));
     options_.path = made->path();

@@ -212,8 +212,9 @@ Result<Digests> fill_directory(const OldDatabase& old, const base::Path& to, uin
 
 Result<Digests> convert(const base::Path& from, const base::Path& to, uint64_t database_id) {
     GRAPE_ASSIGN(const OldDatabase old, OldDatabase::open(from, database_id));
-    GRAPE_ASSIGN(const auto directory, storage::directory::NewDirectory::create(to, nullptr));
-    GRAPE_ASSIGN(Digests digests, fill_directory(old, to, database_id));
+    const base::Path copy = to.for_copy_of(from);
+    GRAPE_ASSIGN(const auto directory, storage::directory::NewDirectory::create(copy, nullptr));
+    GRAPE_ASSIGN(Digests digests, fill_directory(old, copy, database_id));
     GRAPE_TRY(directory->complete({database_id, true}));
     return digests;
 }

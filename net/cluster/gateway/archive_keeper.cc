@@ -87,7 +87,9 @@ Status ArchiveKeeper::read_address() {
 }
 
 Status ArchiveKeeper::start() {
-    return address_.store == nullptr ? Status() : thread_.start("grape-keeper", [this] { run(); });
+    if (!engine::archive::kHasArchives || address_.store == nullptr) return {};
+    address_.take_permissions_of(host_.options().directory);
+    return thread_.start("grape-keeper", [this] { run(); });
 }
 
 void ArchiveKeeper::stop() {

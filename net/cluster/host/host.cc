@@ -224,6 +224,9 @@ bool Host::is_node_directory(const base::Path& directory) {
 }
 
 Status Host::open_directory() {
+    // The log and the shards get data that may now be in private folders of this directory.
+    if (base::exists(options_.directory))
+        options_.directory = options_.directory.for_copy_of(options_.directory);
     if (base::exists(options_.directory / "GRAPE")) GRAPE_TRY(set_database_aside(options_));
     GRAPE_ASSIGN(const auto names, storage::directory::list_visible(options_.directory, nullptr));
     if (!names.empty() && std::ranges::count(names, "log") == 0 &&

@@ -50,7 +50,7 @@ JsonValue number_or_null(std::optional<uint64_t> number) {
 }  // namespace
 
 Quotas::Quotas(const settings::Settings& settings)
-    : database_(settings.storage_path), folder_(settings.snapshots_path) {
+    : database_(settings.storage_path), folder_(settings) {
     const auto unless = [](uint64_t value, uint64_t usual) {
         return value == usual ? std::nullopt : std::optional(value);
     };
@@ -75,7 +75,7 @@ Result<Quotas::Limits> Quotas::read_limits(std::string_view json) {
 }
 
 Status Quotas::load() {
-    const std::string path = base::cat(folder_, kFile);
+    const std::string path = base::cat(folder_.for_reading(), kFile);
     const std::ifstream file(path);
     if (!file) return {};
     std::ostringstream text;
@@ -89,7 +89,7 @@ Status Quotas::load() {
 
 Status Quotas::change(std::string_view body) {
     GRAPE_ASSIGN(const Limits limits, read_limits(body));
-    const std::string path = base::cat(folder_, kFile);
+    const std::string path = base::cat(folder_.for_reading(), kFile);
     const base::MutexLock lock(mutex_);
     GRAPE_ASSIGN(const auto scratch, snapshots::Scratch::make(folder_));
     const std::string draft = scratch->path_of("quota.json");
@@ -98,7 +98,7 @@ Status Quotas::change(std::string_view body) {
     GRAPE_TRY(file.sync());
     GRAPE_TRY(base::replace_file(draft, path));
     set(limits);
-    return base::sync_directory(folder_, nullptr);
+    return base::sync_directory(folder_.for_reading(), nullptr);
 }
 
 void Quotas::set(const Limits& limits) {

@@ -12,6 +12,7 @@
 #include "core/base/mutex.h"
 #include "core/request/request.h"
 #include "net/server/settings/settings.h"
+#include "net/server/snapshots/folder.h"
 
 namespace grape::net::server::call {
 
@@ -43,7 +44,8 @@ class Quotas {
     // Updates `is_exceeded_`. Returns nothing if the resource has no limit or cannot be measured.
     std::optional<uint64_t> measure(size_t resource) GRAPE_REQUIRES(mutex_);
 
-    const std::string database_, folder_;
+    const std::string database_;
+    const snapshots::Folder folder_;
     std::atomic<bool> is_enabled_ = false;
     base::Mutex mutex_;
     Limits limits_ GRAPE_GUARDED_BY(mutex_);

@@ -54,7 +54,7 @@ struct Services {
     base::MemoryBudget provider_read_bytes{80 * settings.request_bytes_max()};
     base::MemoryBudget provider_write_bytes{80 * settings.request_bytes_max()};
     // A node of a cluster ends if snapshots leave no room for its log.
-    snapshots::Store snapshots{settings.snapshots_path, snapshots::make_shelf(settings),
+    snapshots::Store snapshots{snapshots::Folder(settings), snapshots::make_shelf(settings),
                                settings.memory_max_mb << 20, settings.encryption_key,
                                settings.cluster_token.empty() ? 0 : 512u << 20};
     Quotas quotas{settings};

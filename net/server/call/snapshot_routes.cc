@@ -368,6 +368,18 @@ Status restore_at_start(Services& services) {
     return {};
 }
 
+base::Path storage_directory(const settings::Settings& settings) {
+    base::Path directory = settings.storage_path;
+    if (base::exists(directory / "GRAPE") || base::exists(directory / "log")) return directory;
+    if (!settings.start_full_snapshot.empty())
+        directory = directory.for_copy_of(settings.start_full_snapshot);
+    for (std::string_view rest = settings.start_snapshots; !rest.empty();) {
+        const std::string_view given = base::take_until(',', rest);
+        directory = directory.for_copy_of(std::string(given.substr(0, given.rfind(':'))));
+    }
+    return directory;
+}
+
 Result<base::File> open_snapshot(Services& services, const rest::Match& match) {
     const SnapshotCall call{services, match, nullptr};
     GRAPE_TRY(call.check_subject());

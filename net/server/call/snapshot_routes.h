@@ -25,5 +25,7 @@ rest::HttpReply recover_from_upload(Services& services, const rest::Match& match
 base::Result<base::File> open_snapshot(Services& services, const rest::Match& match);
 // Restores the snapshots of the setting storage.restore.
 base::Status restore_at_start(Services& services);
+// Returns the directory of the database or node. A new one is no more open than those snapshots.
+base::Path storage_directory(const settings::Settings& settings);
 
 }  // namespace grape::net::server::call

@@ -19,7 +19,10 @@ constexpr uint64_t kStrangersPerMinuteMax = 60;
 }  // namespace
 
 AuditLog::AuditLog(const settings::Settings& settings, const Log& log)
-    : directory_(settings.audit_path), files_max_(settings.audit_files_max), log_(log) {}
+    : directory_(settings.audit_path),
+      database_(settings.storage_path),
+      files_max_(settings.audit_files_max),
+      log_(log) {}
 
 Status AuditLog::open() {
     const base::MutexLock lock(mutex_);
@@ -65,10 +68,12 @@ base::Result<uint64_t> AuditLog::size_bytes() const {
 Status AuditLog::use_file_of(std::string_view now) {
     const std::string name = base::cat(kPrefix, now.substr(0, kDateBytes), kSuffix);
     if (file_.is_open() && file_.path().ends_with(name)) return {};
+    const base::Path folder = base::Path(directory_).for_copy_of(database_);
+    base::restrict_permissions(folder / name);
     base::Result<base::File> file =
-        base::File::open(base::cat(directory_, "/", name), base::File::Mode::change, nullptr);
+        base::File::open(folder / name, base::File::Mode::change, nullptr);
     if (file.status().code() == base::Code::not_found) {
-        file = base::create_in(directory_, name, nullptr);
+        file = base::create_in(folder, name, nullptr);
     }
     GRAPE_ASSIGN(file_, std::move(file));
     return delete_old_files();

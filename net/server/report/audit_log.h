@@ -29,7 +29,7 @@ class AuditLog {
     base::Status delete_old_files() const;
     base::Status append(std::string_view now, std::string_view line) GRAPE_REQUIRES(mutex_);
 
-    const std::string directory_;
+    const std::string directory_, database_;
     const uint64_t files_max_;
     const Log& log_;
     base::Mutex mutex_;

@@ -224,7 +224,7 @@ Result<std::string> sha256_of(const File& file) {
     return checksum.finish();
 }
 
-Result<std::string> write_archive(const std::string& directory, const std::string& path) {
+Result<std::string> write_archive(const std::string& directory, const base::Path& path) {
     GRAPE_ASSIGN(File file, File::open(path, File::Mode::create, nullptr));
     return ArchiveWriter(std::move(file)).write(directory);
 }

@@ -11,7 +11,7 @@
 namespace grape::net::server::snapshots {
 
 // Writes the content of `directory` to a new file and syncs it. Returns the SHA-256 of the file.
-base::Result<std::string> write_archive(const std::string& directory, const std::string& path);
+base::Result<std::string> write_archive(const std::string& directory, const base::Path& path);
 // Unpacks the files of a database into a new directory. Returns Code::invalid if the archive is
 // damaged, is compressed, or contains anything else, such as links or other paths.
 base::Status unpack_archive(const base::File& file, const std::string& directory);

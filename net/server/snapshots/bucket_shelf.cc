@@ -33,8 +33,7 @@ storage::objects::BucketSettings bucket_of(const settings::Settings& settings) {
 class BucketShelf final : public Shelf {
   public:
     explicit BucketShelf(const settings::Settings& settings)
-        : bucket_(storage::objects::make_bucket_store(bucket_of(settings))),
-          directory_(settings.snapshots_path) {}
+        : bucket_(storage::objects::make_bucket_store(bucket_of(settings))), directory_(settings) {}
 
     base::Status add(const std::string& folder, const std::string& name, const std::string& archive,
                      std::string_view checksum) const override {
@@ -117,7 +116,7 @@ class BucketShelf final : public Shelf {
   private:
     // Wrong settings fail the requests for snapshots, and not the start of the server.
     const base::Result<std::shared_ptr<storage::objects::ObjectStore>> bucket_;
-    const std::string directory_;  // for temporary files
+    const Folder directory_;  // for temporary files
     const storage::objects::Stop never_;
 };
 

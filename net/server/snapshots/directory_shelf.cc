@@ -3,6 +3,7 @@
 
 #include <fstream>
 
+#include "net/server/snapshots/folder.h"
 #include "net/server/snapshots/shelf.h"
 
 namespace grape::net::server::snapshots {
@@ -10,17 +11,18 @@ namespace {
 
 class DirectoryShelf final : public Shelf {
   public:
-    explicit DirectoryShelf(const std::string& directory) : top_(directory + "/") {}
+    explicit DirectoryShelf(const settings::Settings& settings)
+        : folder_(settings), top_(settings.snapshots_path + "/") {}
 
     base::Status add(const std::string& folder, const std::string& name, const std::string& archive,
                      std::string_view checksum) const override {
-        const std::string directory = top_ + folder;
-        GRAPE_TRY(base::make_directory(directory.substr(0, directory.size() - 1), nullptr));
-        GRAPE_ASSIGN(base::File file, base::File::open(base::cat(directory, name, kChecksumSuffix),
+        const base::Path directory = folder_.for_writing() / folder.substr(0, folder.size() - 1);
+        GRAPE_TRY(base::make_directory(directory, nullptr));
+        GRAPE_ASSIGN(base::File file, base::File::open(directory / base::cat(name, kChecksumSuffix),
                                                        base::File::Mode::create, nullptr));
         GRAPE_TRY(file.write_at(0, base::as_bytes(checksum)));
         GRAPE_TRY(file.sync());
-        GRAPE_TRY(base::rename_to_new(archive, directory + name));
+        GRAPE_TRY(base::rename_to_new(archive, directory / name));
         return base::sync_directory(directory, nullptr);
     }
 
@@ -62,13 +64,14 @@ class DirectoryShelf final : public Shelf {
     }
 
   private:
+    const Folder folder_;
     const std::string top_;
 };
 
 }  // namespace
 
-std::unique_ptr<Shelf> make_directory_shelf(const std::string& directory) {
-    return std::make_unique<DirectoryShelf>(directory);
+std::unique_ptr<Shelf> make_directory_shelf(const settings::Settings& settings) {
+    return std::make_unique<DirectoryShelf>(settings);
 }
 
 }  // namespace grape::net::server::snapshots

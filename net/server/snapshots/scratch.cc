@@ -13,11 +13,12 @@ constexpr std::string_view kScratchPrefix = "incomplete-", kLockSuffix = ".lock"
 
 }  // namespace
 
-base::Result<std::unique_ptr<Scratch>> Scratch::make(const std::string& parent) {
-    GRAPE_TRY(base::make_directory(parent, nullptr));
+base::Result<std::unique_ptr<Scratch>> Scratch::make(const Folder& parent) {
+    const base::Path folder = parent.for_writing();
+    GRAPE_TRY(base::make_directory(folder, nullptr));
     while (true) {
         GRAPE_ASSIGN(const uint64_t id, base::random_id());
-        const std::string path = base::cat(parent, '/', kScratchPrefix, id),
+        const std::string path = base::cat(folder, '/', kScratchPrefix, id),
                           lock_path = base::cat(path, kLockSuffix);
         GRAPE_ASSIGN(base::File lock,
                      base::File::open(lock_path, base::File::Mode::create, nullptr));
@@ -26,7 +27,8 @@ base::Result<std::unique_ptr<Scratch>> Scratch::make(const std::string& parent) 
         if (lock.lock(base::system::Lock::exclusive, {}) == EAGAIN || !base::exists(lock_path))
             continue;
         auto scratch = std::make_unique<Scratch>(path, std::move(lock));
-        GRAPE_TRY(base::make_new_directory(path, nullptr));
+        GRAPE_TRY(base::make_new_directory(
+            base::Path(path).limited_to(base::system::Permissions::owner_only()), nullptr));
         return scratch;
     }
 }

@@ -1,6 +1,6 @@
 // Scratch: a directory for the temporary files of one operation, in the directory of snapshots.
 // Several servers may share that one, so each scratch has a random name, and a file next to it that
-// is locked while it is in use.
+// is locked while it is in use. Only its owner can enter it.
 // Not thread-safe: belongs to one operation.
 #pragma once
 
@@ -8,13 +8,14 @@
 #include <string>
 
 #include "core/base/file.h"
+#include "net/server/snapshots/folder.h"
 
 namespace grape::net::server::snapshots {
 
 class Scratch {
   public:
     // Creates `parent` if necessary.
-    static base::Result<std::unique_ptr<Scratch>> make(const std::string& parent);
+    static base::Result<std::unique_ptr<Scratch>> make(const Folder& parent);
     // Deletes the scratches that crashes have left in `parent`. Those of a restore may be
     // unencrypted.
     static void delete_leftovers(const std::string& parent);

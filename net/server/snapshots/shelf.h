@@ -41,12 +41,12 @@ class Shelf {
     virtual base::Status remove(const std::string& folder, const std::string& name) const = 0;
 };
 
-std::unique_ptr<Shelf> make_directory_shelf(const std::string& directory);
+std::unique_ptr<Shelf> make_directory_shelf(const settings::Settings& settings);
 std::unique_ptr<Shelf> make_bucket_shelf(const settings::Settings& settings);
 
 inline std::unique_ptr<Shelf> make_shelf(const settings::Settings& settings) {
     return settings.snapshots_storage == "s3" ? make_bucket_shelf(settings)
-                                              : make_directory_shelf(settings.snapshots_path);
+                                              : make_directory_shelf(settings);
 }
 
 }  // namespace grape::net::server::snapshots

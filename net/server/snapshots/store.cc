@@ -275,7 +275,8 @@ Status Store::copy_in_turn(const WithDatabase& with_database, const Subject& sub
 Result<Description> Store::shelve(const std::string& copy, const std::string& archive,
                                   const Subject& subject) const {
     GRAPE_TRY(check_room(size_of_files(copy)));
-    GRAPE_ASSIGN(const std::string checksum, write_archive(copy, archive));
+    const base::Path file = base::Path(archive).limited_to(directory_.for_writing().permissions());
+    GRAPE_ASSIGN(const std::string checksum, write_archive(copy, file));
 
     const std::string folder = folder_of(subject), name = new_name(subject);
     GRAPE_TRY(shelf_->add(folder, name, archive, checksum));
@@ -301,7 +302,8 @@ Result<uint64_t> Store::back_up(const engine::Database& database, const Subject&
 Status Store::check_room(uint64_t bytes) const {
     if (reserve_bytes_ == 0) return {};
     std::error_code unknown;  // the sizes are then the largest numbers
-    const uint64_t free_bytes = std::filesystem::space(directory_, unknown).available;
+    const uint64_t free_bytes =
+        std::filesystem::space(directory_.for_reading().text(), unknown).available;
     if (free_bytes >= bytes + reserve_bytes_) return {};
     return Status::make_full("storage.snapshots_path: the disk has ", free_bytes >> 20,
                              " MiB free, but ", (bytes + reserve_bytes_) >> 20, " MiB are needed");

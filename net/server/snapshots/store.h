@@ -40,7 +40,7 @@ class Store {
     // `directory` is for temporary files. `memory_bytes_max` limits the database of a snapshot
     // while it is read; 0: no limit. `key` opens encrypted snapshots. Calls return Code::full
     // instead of leaving less than `reserve_bytes` free on the disk; 0: no check.
-    Store(std::string directory, std::unique_ptr<Shelf> shelf, uint64_t memory_bytes_max,
+    Store(Folder directory, std::unique_ptr<Shelf> shelf, uint64_t memory_bytes_max,
           std::string key, uint64_t reserve_bytes)
         : directory_(std::move(directory)),
           shelf_(std::move(shelf)),
@@ -110,7 +110,7 @@ class Store {
     // Calls `use` with the database in the snapshot.
     base::Status unpack(const Restore& restore, const UseDatabase& use) const;
 
-    const std::string directory_;
+    const Folder directory_;
     const std::unique_ptr<Shelf> shelf_;
     const uint64_t memory_bytes_max_;
     const std::string key_;

@@ -186,7 +186,7 @@ def an_export_follows_no_link(folder):
 
 def a_name_must_not_promise_another_format(folder):
     make(folder)
-    for name in ("c.csv", "c.CSV.gz", "c.npy", "c.json", "c.parquet.gz", "c.jsonl.zst"):
+    for name in ("c.csv", "c.CSV.gz", "c.npy", "c.json", "c.arrow", "c.parquet.gz", "c.jsonl.zst"):
         grape(folder, "export", "db", "c", name, code=4, text=f"{name}: export writes JSON lines, not .")
     grape(folder, "export", "db", "c", "c.parquet", code=4, text="grapedb[tables]")
     assert os.listdir(folder) == ["db"]

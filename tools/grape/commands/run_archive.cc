@@ -1,10 +1,12 @@
 // The commands `grape archive` and `grape restore`.
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <cstring>
 #include <optional>
 
 #include "core/base/system/files.h"
+#include "core/base/system/permissions.h"
 #include "tools/grape/commands/last_moment.h"
 #include "tools/grape/commands/missing_points.h"
 #include "tools/grape/commands/run.h"
@@ -189,6 +191,17 @@ void report_result(support::Output& out, const std::string& json, const std::str
                         : support::cat("restored ", support::points_text(*missing)));
 }
 
+// Creates a directory with its parents. Opening a database in it reports any failure.
+void make_limited_directory(const std::string& path, base::system::Permissions permissions) {
+    const size_t end = path.find_last_of(base::system::kSeparators);
+    if (base::system::make_directory(name_of(path), permissions.bits()) == ENOENT &&
+        end != path.npos && path.find(":/") == path.npos && !path.starts_with('~')) {
+        make_limited_directory(path.substr(0, end), {});
+        base::system::make_directory(name_of(path), permissions.bits());
+    }
+    permissions.restrict(name_of(path));
+}
+
 // The directory gets its name when it is complete. Returns the collections that it has.
 size_t merge_to_new(const syntax::Arguments& arguments, const std::string& moment,
                     const std::vector<std::string>& names,
@@ -206,6 +219,8 @@ size_t merge_to_new(const syntax::Arguments& arguments, const std::string& momen
     OpenOptions options;
     options.key = requests::database_key();
     size_t count = 0;
+    make_limited_directory(
+        unfinished, base::system::Permissions::of_copy(name_of(moment), name_of(unfinished)));
     try {
         Database database = requests::must(Database::open(unfinished, options));
         for (const std::string& name : names) {

@@ -56,17 +56,16 @@ class Snapshot {
 };
 
 // Throws a Failure if the name promises another format than JSON lines or Parquet.
-void check_name(const std::string& path, const support::Output& out) {
+void check_name(const std::string& path) {
     std::string_view name = path;
     name.remove_prefix(name.find_last_of(base::system::kSeparators) + 1);
     if (name.ends_with(".gz") && !name.ends_with(".parquet.gz")) name.remove_suffix(3);
     const size_t dot = name.rfind(name.ends_with(".parquet.gz") ? ".parquet" : ".");
     if (dot == std::string_view::npos || dot == 0) return;
     const std::string ending = support::lowered(name.substr(dot));
-    if (ending == ".arrow")
-        out.hint(support::cat("warning: ", path, " gets JSON lines, not Arrow"));
-    for (const char* other : {".csv", ".tsv", ".json", ".npy", ".npz", ".fvecs", ".bvecs",
-                              ".parquet.gz", ".xlsx", ".zip", ".xz", ".zst", ".bz2"}) {
+    for (const char* other :
+         {".csv", ".tsv", ".json", ".npy", ".npz", ".fvecs", ".bvecs", ".parquet.gz", ".arrow",
+          ".feather", ".xlsx", ".zip", ".xz", ".zst", ".bz2"}) {
         if (ending != other) continue;
         throw support::Failure(
             support::Exit::invalid,
@@ -108,7 +107,7 @@ void write_points(const std::string& collection, const std::string& filter, uint
 support::Exit run_export(const syntax::Arguments& arguments, support::Output& out) {
     const std::string collection = arguments.text("COLLECTION");
     const std::string path = arguments.text("FILE");
-    check_name(path, out);
+    check_name(path);
     if (path == "-" && out.columns() > 0) {
         throw arguments.wrong("FILE: stdout is a terminal; redirect it or name a file");
     }
@@ -122,7 +121,7 @@ support::Exit run_export(const syntax::Arguments& arguments, support::Output& ou
     if (points == 0) requests::hint_at_fields(arguments, session, out);
     const std::string header = transfer::export_header(
         session.request(request_text("get_collection", collection)), points);
-    transfer::ExportFile file(path);
+    transfer::ExportFile file(path, arguments.text("DATABASE"));
     const support::Interrupts interrupts;  // Ctrl-C deletes the incomplete file
     support::Progress progress("export", points, !out.json() && !arguments.has("quiet"));
     file.line(header);

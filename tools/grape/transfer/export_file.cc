@@ -29,7 +29,7 @@ support::Failure file_exists(const std::string& path) {
 
 }  // namespace
 
-ExportFile::ExportFile(const std::string& path)
+ExportFile::ExportFile(const std::string& path, const std::string& database)
     : path_(path == "-" ? "stdout" : path), is_gzip_(path.ends_with(".gz")) {
     if (path == "-") return;
     if (check_right(name_of_file(path_), base::system::Right::none) == 0) throw file_exists(path_);
@@ -40,7 +40,9 @@ ExportFile::ExportFile(const std::string& path)
         if (const int error = create_temporary(name, lines_))
             throw support::system_failure("cannot create", name, error);
     }
-    const int error = create_output(part_path_, base::system::command::IfExists::fail, part_);
+    const int error = create_output(
+        part_path_, base::system::command::IfExists::fail, part_,
+        base::system::Permissions::of_copy(name_of_file(database), name_of_file(part_path_)));
     if (error == EEXIST) throw file_exists(part_path_);
     if (error != 0) throw support::system_failure("cannot create", path_, error);
     if (is_gzip_ && deflateInit2(&stream_, kGzipLevel, Z_DEFLATED, kGzipWindow, kGzipMemoryLevel,

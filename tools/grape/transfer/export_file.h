@@ -17,8 +17,9 @@ namespace grape::cli::transfer {
 
 class ExportFile {
   public:
-    // `path` may be "-" for stdout. Throws a Failure if the file exists.
-    explicit ExportFile(const std::string& path);
+    // `path` may be "-" for stdout. Throws a Failure if the file exists. The file is no more open
+    // than `database`.
+    ExportFile(const std::string& path, const std::string& database);
     ExportFile(const ExportFile&) = delete;
     ExportFile& operator=(const ExportFile&) = delete;
     ~ExportFile();

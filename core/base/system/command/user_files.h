@@ -1,12 +1,12 @@
 // Opens the files that a user names. Unlike those of a database, they may be pipes, devices or
-// symbolic links, and only the umask limits their permissions. All functions return 0 or an errno
-// value. Only for the main thread.
+// symbolic links. All functions return 0 or an errno value. Only for the main thread.
 #pragma once
 
 #include <cstdint>
 #include <string>
 
 #include "core/base/system/command/owned_handle.h"
+#include "core/base/system/permissions.h"
 
 namespace grape::base::system::command {
 
@@ -16,9 +16,12 @@ inline constexpr const char* kStandardInputPath = "/dev/stdin";
 
 // Also succeeds for a directory. Pipes and devices are of Kind::other.
 int open_input(const std::string& path, OwnedHandle& out, Attributes& attributes);
+// Returns EINVAL if `path` is no symbolic link. Windows gives the end of a chain of links.
+int read_link(const std::string& path, std::string& target);
 
 enum class IfExists : uint8_t { fail, overwrite };
-int create_output(const std::string& path, IfExists if_exists, OwnedHandle& out);
+int create_output(const std::string& path, IfExists if_exists, OwnedHandle& out,
+                  Permissions permissions = {});
 
 // Creates a file that ends with its handle, in the user's folder for temporary files. `path` is for
 // messages, and is also set after a failure.

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <climits>
 #include <cstdlib>
 
 #include "core/base/system/command/environment.h"
@@ -28,9 +29,19 @@ int open_input(const std::string& path, OwnedHandle& out, Attributes& attributes
     return error != 0 ? error : read_attributes(out.get(), attributes);
 }
 
-int create_output(const std::string& path, IfExists if_exists, OwnedHandle& out) {
+int read_link(const std::string& path, std::string& target) {
+    target.resize(PATH_MAX);
+    const ssize_t size = ::readlink(path.c_str(), target.data(), target.size());
+    if (size < 0) return errno;
+    target.resize(static_cast<size_t>(size));
+    return 0;
+}
+
+int create_output(const std::string& path, IfExists if_exists, OwnedHandle& out,
+                  Permissions permissions) {
+    const auto mode = static_cast<mode_t>(0666 & permissions.bits());
     const int existing = if_exists == IfExists::fail ? O_EXCL : O_TRUNC;
-    return take_result(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | existing, 0666), out);
+    return take_result(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | existing, mode), out);
 }
 
 int create_temporary(std::string& path, OwnedHandle& out) {

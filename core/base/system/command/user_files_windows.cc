@@ -34,7 +34,29 @@ int open_input(const std::string& path, OwnedHandle& out, Attributes& attributes
     return is_directory ? 0 : error;
 }
 
-int create_output(const std::string& path, IfExists if_exists, OwnedHandle& out) {
+int read_link(const std::string& path, std::string& target) {
+    WIN32_FIND_DATAW found;
+    const HANDLE search = FindFirstFileW(windows::to_utf16(path).c_str(), &found);
+    if (search == INVALID_HANDLE_VALUE) return windows::last_error();
+    FindClose(search);
+    // The files of cloud drives are reparse points too, but do not stand for another name.
+    if ((found.dwFileAttributes & FILE_ATTRIBUTE_REPARSE_POINT) == 0 ||
+        !IsReparseTagNameSurrogate(found.dwReserved0))
+        return EINVAL;
+    OwnedHandle file;
+    if (const int error = open_owned(path, Access::attributes, file)) return error;
+    std::array<wchar_t, 4096> name;
+    const DWORD size = GetFinalPathNameByHandleW(windows::native(file.get()), name.data(),
+                                                 static_cast<DWORD>(name.size()), 0);
+    if (size == 0) return windows::last_error();
+    if (size >= name.size()) return ENAMETOOLONG;
+    target = windows::to_utf8({name.data(), size});
+    if (target.starts_with(R"(\\?\UNC)")) target.replace(1, 6, "");
+    if (target.starts_with(R"(\\?\)")) target.erase(0, 4);
+    return 0;
+}
+
+int create_output(const std::string& path, IfExists if_exists, OwnedHandle& out, Permissions) {
     int error = open_owned(path, Access::create, out);
     if (error != EEXIST || if_exists == IfExists::fail) return error;
     error = open_owned(path, Access::change, out);
