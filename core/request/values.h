@@ -142,8 +142,8 @@ struct RelevanceFeedback {
 // Combines the results of the prefetches.
 struct Fusion {
     enum class Kind : uint8_t { rrf, dbsf } kind = Kind::rrf;
-    uint32_t k = 2;                          // rrf only
-    std::vector<float> weights;              // one for each prefetch, or empty
+    uint32_t k = 2;              // rrf only
+    std::vector<float> weights;  // one for each prefetch, or empty
 };
 struct RandomSample {};
 // Ranks points by the words in the payload field `using`.

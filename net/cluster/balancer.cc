@@ -105,7 +105,7 @@ bool Balancer::can_move(GroupId group, const Shard& shard) const {
 
 // An older node may be unable to read the files of a newer one.
 bool Balancer::can_balance(GroupId group, const Shard& shard) const {
-    return options_.balances && group != kMetadataGroup && catalogue_.format == kFormat &&
+    return options_.balances && group != kMetadataGroup && catalogue_.format >= kFormat &&
            !is_staged(shard.collection) && can_move(group, shard) &&
            std::ranges::all_of(shard.wanted,
                                [this](ReplicaId each) { return view_.is_alive(node_of(each)); });
@@ -132,8 +132,7 @@ NodeId Balancer::best_target(const Shard& shard, NodeId from,
 NodeId Balancer::best_arbiter(const Shard& shard, bool only_gateways) const {
     std::tuple<size_t, size_t, NodeId> best = {SIZE_MAX, 0, 0};
     for (const auto& [node, load] : loads_) {
-        if (catalogue_.format < 5 || is_leaving(node) || !view_.is_alive(node) ||
-            replica_on(shard.wanted, node) != 0 ||
+        if (is_leaving(node) || !view_.is_alive(node) || replica_on(shard.wanted, node) != 0 ||
             (only_gateways && !catalogue_.nodes.at(node).is_gateway))
             continue;
         best = std::min(best, {crowding(shard, 0, node), load.arbiters, node});

@@ -82,7 +82,7 @@ Catalogue Catalogue::found(const std::vector<NodeRecord>& founders, uint64_t for
     Shard& metadata = out.shards[kMetadataGroup];
     for (const NodeRecord& each : founders) {
         out.cluster_id = base::checksum(base::cat(each.key), out.cluster_id);
-        out.nodes[++out.last_node] = format == 0 ? NodeRecord{each.key, each.address} : each;
+        out.nodes[++out.last_node] = each;
         metadata.founders.push_back(out.new_replica(out.last_node));
     }
     metadata.wanted = metadata.hosts = metadata.settled = metadata.founders;

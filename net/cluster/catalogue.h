@@ -18,8 +18,11 @@ using GroupId = uint64_t;
 using raft::ReplicaId;
 using Replicas = std::vector<ReplicaId>;
 
-// What nodes may store and send (docs/formats/cluster.md#versions). Version 0.3 has the format 0.
+// What nodes may store and send (docs/formats/cluster.md#versions).
 inline constexpr uint64_t kFormat = 5;
+// Nodes refuse a node with a lower format, so they may always use this one. Lower formats occur
+// only in the directories that versions 0.3 and 0.4 have left.
+inline constexpr uint64_t kOldestPeerFormat = 5;
 inline constexpr GroupId kMetadataGroup = 0;
 inline constexpr uint32_t kSlots = 65536;
 inline constexpr uint32_t kShardsMax = 1024;  // of a new collection or shard key

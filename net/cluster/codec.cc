@@ -9,7 +9,6 @@ struct Form<base::Code> {
 
 // The cause is one number, whose lowest byte is the detail. Arguments follow only after a reason.
 void Form<base::Status>::write(Writer& out, const base::Status& status) {
-    if (out.format == 0) return out.put_all(status.code(), status.detail(), status.message());
     out.put_all(status.code(), std::bit_cast<uint32_t>(status.cause()), status.message());
     if (status.reason() != base::Reason::none) out.put(status.arguments());
 }

@@ -110,8 +110,8 @@ struct Form<base::Status> {
 };
 
 template <typename T>
-std::string encode(const T& value, uint64_t format = kFormat) {
-    Writer out(format);
+std::string encode(const T& value) {
+    Writer out;
     out.put(value);
     return std::move(out.bytes);
 }

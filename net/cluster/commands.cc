@@ -275,23 +275,6 @@ Status apply(Catalogue& catalogue, const Command& command) {
     return {};
 }
 
-uint64_t format_of(const Command& command) {
-    if (command.index() >= Command(KeyedCommand()).index()) return 5;
-    const auto* key = std::get_if<AddShardKey>(&command);
-    if ((key != nullptr && key->is_partial) || std::holds_alternative<AdvanceKey>(command))
-        return 3;
-    const auto* add = std::get_if<AddCollection>(&command);
-    if (add != nullptr && add->regions != nullptr) return add->region_shards.empty() ? 2 : 5;
-    Writer out(0);
-    out.put(command);
-    return out.has_dropped || out.is_unreadable ? 1 : 0;
-}
-
-Status needs_upgrade() {
-    return Status::make_unsupported(
-        "request: needs a newer version on all nodes; finish the upgrade of the cluster");
-}
-
 Status check_identity(const Catalogue& catalogue, const std::string& name, GroupId first_shard) {
     if (first_shard == 0) return {};
     const auto found = catalogue.collections.find(name);
@@ -337,8 +320,8 @@ Result<Catalogue> decode_catalogue(std::string_view bytes) {
     return catalogue;
 }
 
-std::string encode_status(const Status& status, uint64_t format) {
-    return encode(status, format);
+std::string encode_status(const Status& status) {
+    return encode(status);
 }
 
 Status decode_status(std::string_view bytes) {

@@ -150,13 +150,6 @@ using Command =
                  SetTask, EndTask, FinishRestore, PlaceArbiter, MoveNode>;
 
 template <>
-inline constexpr size_t kSizeInFormat0<Command> = 9;
-template <>
-inline constexpr size_t kSizeInFormat0<NodeRecord> = NodeRecord::first_late;
-template <>
-inline constexpr size_t kSizeInFormat0<AddCollection> = AddCollection::first_late;
-
-template <>
 struct Form<AdvanceSplit::Step> {
     static constexpr auto first = AdvanceSplit::Step::forked, last = AdvanceSplit::Step::forgotten;
 };
@@ -165,11 +158,6 @@ template <>
 struct Form<KeyPhase> {
     static constexpr auto first = KeyPhase::partial, last = KeyPhase::active;
 };
-
-// Returns the format that a node needs to read the command.
-uint64_t format_of(const Command& command);
-// Returns the error for what only a newer format can say.
-base::Status needs_upgrade();
 
 // Changes nothing if it returns an error.
 base::Status apply(Catalogue& catalogue, const Command& command);
@@ -187,7 +175,7 @@ base::Result<Command> decode_command(std::string_view bytes);
 std::string encode_catalogue(const Catalogue& catalogue);
 base::Result<Catalogue> decode_catalogue(std::string_view bytes);
 // These two are for the result of a command.
-std::string encode_status(const base::Status& status, uint64_t format = kFormat);
+std::string encode_status(const base::Status& status);
 base::Status decode_status(std::string_view bytes);
 
 }  // namespace grape::net::cluster

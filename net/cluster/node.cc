@@ -61,7 +61,7 @@ void Node::step(uint64_t now_ms, Event event) {
 
 bool Node::leads_splits() const {
     const Replica* metadata = find_replica(kMetadataGroup);
-    return metadata != nullptr && metadata->group().is_leader() && options_.format != 0;
+    return metadata != nullptr && metadata->group().is_leader();
 }
 
 // Returns false if it is too early, because the replicas that must vote may not exist yet.
@@ -169,12 +169,12 @@ void Node::apply_to_catalogue(const Job& job) {
         ++next.index;
         if (entry.command == nullptr) continue;
         const base::Result<Command> command = decode_command(*entry.command);
-        if (!command.ok() || format_of(*command) > options_.format) {
-            out_.failure = command.ok() ? needs_upgrade() : command.status();
+        if (!command.ok()) {
+            out_.failure = command.status();
             return;
         }
         const base::Status applied = apply(next, *command);
-        result = std::make_shared<const std::string>(encode_status(applied, next.format));
+        result = std::make_shared<const std::string>(encode_status(applied));
     }
     adopt(std::move(next));
     handle(Applied{job.replica, job.first_index, std::move(results)});
@@ -236,7 +236,7 @@ void Node::add_replica(GroupId group, const Shard& shard, StoredNode& stored) {
 }
 
 // Returns nothing unless a living member is new, or so far behind that it must fetch the data.
-// Otherwise returns a number that changes while they get on. Older versions do not report that.
+// Otherwise returns a number that changes while they get on.
 std::optional<uint64_t> Node::copy_progress(GroupId group, const raft::Group& leader) const {
     std::optional<uint64_t> sum;
     if (group == kMetadataGroup || !leader.is_leader()) return sum;
@@ -245,9 +245,7 @@ std::optional<uint64_t> Node::copy_progress(GroupId group, const raft::Group& le
         if (report == nullptr || !view_.is_alive(node_of(each.id)) ||
             (each.is_voter && leader.match_index(each.id) >= leader.log().snapshot().index))
             continue;
-        const bool is_trusted = view_.catalogue->format < 5 && !report->is_stalled;
-        sum =
-            sum.value_or(0) + (is_trusted ? view_.now_ms : report->fetched_bytes + report->applied);
+        sum = sum.value_or(0) + report->fetched_bytes + report->applied;
     }
     return sum;
 }
@@ -313,7 +311,7 @@ void Node::tick_replica(GroupId group, const Replica& ticked) {
     bool is_settled = false;
     with_replica({group, ticked.group().id()}, [&](Replica& replica) {
         check_data(group, replica);
-        replica.set_rest(options_.format == 0 ? Rest::awake : rest_of(view_, group, replica));
+        replica.set_rest(rest_of(view_, group, replica));
         replica.tick();
         if (replica.group().is_leader() && should_hand_over(group, replica)) {
             const Replicas successors = view_.successors(group);
@@ -408,8 +406,14 @@ bool Node::is_up_to_date() const {
 
 void Node::govern() {
     const Catalogue& catalogue = *view_.catalogue;
+    // Older nodes are refused, so this step need not wait for the reports of missing nodes.
+    if (catalogue.format < kOldestPeerFormat) {
+        if (options_.format >= kOldestPeerFormat)
+            propose(RaiseFormat{kOldestPeerFormat, catalogue.last_node});
+        return;
+    }
     const auto own = catalogue.nodes.find(view_.self);
-    if (catalogue.format != 0 && own != catalogue.nodes.end() &&
+    if (own != catalogue.nodes.end() &&
         (own->second.zone != options_.zone || own->second.is_gateway != options_.is_gateway))
         propose(DescribeNode{view_.self, options_.zone, options_.is_gateway});
     if (!find_replica(kMetadataGroup)->group().can_change()) return;
@@ -493,16 +497,12 @@ void Node::receive(NodeId from, Attempt attempt) {
     }
     // A command that no node can read would stop all of them.
     const bool is_command = attempt.group == kMetadataGroup && attempt.request != nullptr;
-    const auto is_readable = [this](const base::Result<Command>& command) {
-        return command.ok() && (format_of(*command) <= view_.catalogue->format ||
-                                std::holds_alternative<RaiseFormat>(*command));
-    };
     if (find_replica(attempt.group) == nullptr || attempt.call == 0 ||
-        (is_command && !is_readable(decode_command(*attempt.request)))) {
+        (is_command && !decode_command(*attempt.request).ok())) {
         out_.messages.emplace_back(from, Answer{attempt.group, attempt.call});
         return;
     }
-    // Up to the format 4, a shard that has been split refuses writes for its old slots.
+    // After a split that version 0.4 has begun, the shard refuses writes for its old slots.
     const Shard& shard = view_.catalogue->shards.at(attempt.group);
     if (attempt.level == Level::async && shard.child != 0 && shard.heir == 0)
         attempt.level = Level::quorum;

@@ -24,7 +24,7 @@ struct NodeOptions {
     BalanceOptions balance;
     std::string zone = {};
     bool is_gateway = false;
-    uint64_t format = kFormat;  // the simulator lowers it for nodes of older versions
+    uint64_t format = kFormat;  // the simulator changes it for nodes of other versions
 };
 
 class Node {

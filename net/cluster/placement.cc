@@ -10,6 +10,12 @@ using base::Status;
 
 namespace {
 
+// Whether an entry is from the log of version 0.3 or 0.4. It must have the effect that it had
+// there, because other nodes may have applied it before they were upgraded.
+bool is_legacy(const Catalogue& catalogue) {
+    return catalogue.format < 5;
+}
+
 // Orders the nodes by how much a new replica should go there.
 struct Preference {
     bool is_avoided = false;
@@ -150,10 +156,10 @@ Status add_shards(Catalogue& catalogue, const AddCollection& command, const Shar
         Shard& shard = catalogue.shards[++catalogue.last_serial] = pattern;
         if (collection.has_keys && !pattern.key.empty()) shard.number = next_number(collection);
         collection.shards.push_back(catalogue.last_serial);
-        if (count < command.replicas && allowed.empty() && catalogue.format >= 5)
+        if (count < command.replicas && allowed.empty() && !is_legacy(catalogue))
             shard.replicas = command.replicas;
         shard.first_slot = number * kSlots / command.shards;
-        const bool has_arbiter = count == 2 && nodes.size() > 2 && catalogue.format >= 5;
+        const bool has_arbiter = count == 2 && nodes.size() > 2 && !is_legacy(catalogue);
         choose_nodes(catalogue, nodes, has_arbiter ? 3 : count);
         const std::span chosen(nodes.data(), count);
         // The first founder starts the first election.
@@ -226,7 +232,7 @@ Status run(Catalogue& catalogue, const SplitShard& command) {
             "shard_id: the shard is moving or splitting; wait or abort that");
     const uint32_t slots = catalogue.end_slot(parent) - parent.first_slot;
     if (slots < 2) return Status::make_limit("shard_id: the shard cannot be split any further");
-    const bool has_heir = catalogue.format >= 5;
+    const bool has_heir = !is_legacy(catalogue);
     std::map<NodeId, Preference> loads = count_replicas(catalogue);
     for (const NodeId node : nodes_of(parent.wanted)) {
         if (loads[node].replicas >= command.node_replicas_max)

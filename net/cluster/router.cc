@@ -95,7 +95,7 @@ void Router::cancel(CallId call) {
 // Tells the replicas that have not answered a read that its result is no longer needed.
 void Router::end_reads(const Running& running) {
     const Call& call = running.call;
-    if (is_write(call.level) || call.request == nullptr || view_.catalogue->format < 5) return;
+    if (is_write(call.level) || call.request == nullptr) return;
     for (const NodeId each : running.targets)
         out_.messages.emplace_back(each, Attempt{call.group, call.id, Level::cancelled});
 }

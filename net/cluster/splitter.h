@@ -11,9 +11,9 @@
 //
 // Invariant: clients reach the halves only while the parent is frozen, and it then stays so.
 //
-// Up to the format 4, only the upper half is a new shard. `fork` freezes the parent while it is
-// copied whole, and `finish` lets each shard delete the points of the other. The first of `finish`
-// and `take_back` in the parent's log decides.
+// A split that version 0.4 has begun is finished in its way: only the upper half is a new shard.
+// `fork` freezes the parent while it is copied whole, and `finish` lets each shard delete the
+// points of the other. The first of `finish` and `take_back` in the parent's log decides.
 // Not thread-safe: belongs to its node.
 #pragma once
 

@@ -50,7 +50,7 @@ bool View::is_heard(NodeId node) const {
 }
 
 NodeId View::relay_to(NodeId node) const {
-    if (catalogue->format < 5 || !peers.contains(node) || report_from(node).has_stopped) return 0;
+    if (!peers.contains(node) || report_from(node).has_stopped) return 0;
     for (const auto& [id, peer] : peers) {
         if (id != self && id != node && peer.report != nullptr && is_alive(id) &&
             std::ranges::count(peer.report->silent, node) == 0)
@@ -180,7 +180,7 @@ bool View::refuses_writes(GroupId group) const {
 
 bool View::is_stuck(GroupId group) const {
     const Shard& shard = catalogue->shards.at(group);
-    if (catalogue->format < 5 || shard.is_moving) return false;
+    if (shard.is_moving) return false;
     uint64_t commit = 0, applied = 0;
     for (const ReplicaId each : shard.settled) {
         const ReplicaReport* report = report_of(group, each);

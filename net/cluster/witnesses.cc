@@ -15,7 +15,7 @@ constexpr uint64_t kRoundMsMax = 300;
 
 bool Witnesses::takes(const Call& call) const {
     return call.group == kMetadataGroup && call.level == Level::linearizable &&
-           call.node == view_.self && view_.catalogue->format >= 5;
+           call.node == view_.self;
 }
 
 void Witnesses::start(Call call) {

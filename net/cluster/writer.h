@@ -10,22 +10,8 @@
 #include <vector>
 
 #include "core/base/bytes.h"
-#include "net/cluster/catalogue.h"
 
 namespace grape::net::cluster {
-
-// The number of members, alternatives or values that a type has in the format 0. Specialise this
-// when the type grows.
-template <typename T>
-inline constexpr size_t kSizeInFormat0 = SIZE_MAX;
-// The number of members that a struct has up to the format 4. A request also works without the
-// later ones, so they are left out there without an error.
-template <typename T>
-inline constexpr size_t kSizeInFormat4 = SIZE_MAX;
-
-// The same for a struct whose later members change the result, so that it is unreadable with them.
-template <typename T>
-inline constexpr size_t kReadableInFormat4 = SIZE_MAX;
 
 // Specialise this for classes, with the static functions write(Writer&, const T&) and
 // read(Reader&, T&). For enums, it has the constants `first` and `last`.
@@ -43,12 +29,7 @@ concept LargeVariant = std::is_base_of_v<typename T::Alternatives, T>;
 
 class Writer {
   public:
-    explicit Writer(uint64_t wanted = kFormat) : format(wanted) {}
-
-    const uint64_t format;
     std::string bytes;
-    bool has_dropped = false;    // a member that the format lacks did not have its default
-    bool is_unreadable = false;  // the format lacks an alternative or a value that was written
 
     template <typename T>
     void put(const T& value) {
@@ -57,15 +38,9 @@ class Writer {
         } else if constexpr (std::is_floating_point_v<T>) {
             base::append_le(bytes, std::bit_cast<uint64_t>(static_cast<double>(value)));
         } else if constexpr (std::is_scalar_v<T>) {
-            if constexpr (std::is_enum_v<T>) check_known<T>(static_cast<size_t>(value));
             base::append_varint(bytes, static_cast<uint64_t>(value));
         } else {
-            size_t count = count_of(value);
-            is_unreadable |= format <= 4 && count > kReadableInFormat4<T>;
-            if (format <= 4) count = std::min(count, kSizeInFormat4<T>);
-            if constexpr (kSizeInFormat0<T> != SIZE_MAX) {
-                if (format == 0) count = drop_newer(value, count);
-            }
+            const size_t count = count_of(value);
             put(count);
             boost::pfr::for_each_field(value, [&](const auto& each, size_t number) {
                 if (number < count) this->put(each);
@@ -113,7 +88,6 @@ class Writer {
   private:
     template <typename Variant>
     void put_alternative(const Variant& value) {
-        check_known<Variant>(value.index());
         std::visit([&](const auto& each) { put_all(value.index(), each); }, value);
     }
     // Late members count only up to the last one that is set, so that logs and catalogues
@@ -134,22 +108,6 @@ class Writer {
         if constexpr (requires { member.empty(); }) return !member.empty();
         if constexpr (requires { static_cast<bool>(member); }) return static_cast<bool>(member);
         return true;
-    }
-    template <typename T>
-    void check_known(size_t position) {
-        is_unreadable |= format == 0 && position >= kSizeInFormat0<T>;
-    }
-    template <typename T>
-    size_t drop_newer(const T& value, size_t count) {
-        const auto newer_part = [](const T& of) {
-            Writer out;
-            boost::pfr::for_each_field(of, [&out](const auto& each, size_t number) {
-                if (number >= kSizeInFormat0<T>) out.put(each);
-            });
-            return std::move(out.bytes);
-        };
-        has_dropped |= newer_part(value) != newer_part(T{});
-        return std::min(count, kSizeInFormat0<T>);
     }
 };
 

@@ -104,9 +104,6 @@ class Cluster:
             """Nodes compare the hashes of replicas only if these were measured at the same entry."""
             reports = [each for node in self.nodes.values() for each in self.replicas(name, node=node)
                        if each["peer_id"] in self.nodes]
-            if not all("measured_index" in each for each in reports):
-                time.sleep(2.1)  # older servers do not show it; they measure and report once a second
-                return True
             states = {(each["shard_id"], each[key]) for each in reports for key in ("applied_index", "measured_index")}
             return len(states) == len({each[0] for each in states})
 

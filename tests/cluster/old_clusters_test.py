@@ -85,7 +85,7 @@ def old_clusters_give_the_same_answers_and_accept_writes(folder):
             wait_until(lambda node=cluster[1], newest=newest: node.send("GET", "/cluster").result["format"] == newest)
 
 
-def a_cluster_keeps_the_format_of_a_missing_node_and_its_vectors(folder):
+def an_old_cluster_does_not_wait_for_a_missing_node(folder):
     shutil.unpack_archive(ARCHIVES / "0.4.tar.xz", folder)
     cluster = cluster_of("0.4", folder)
     cluster.start_all = lambda _: Cluster.start_all(cluster, (1, 2))
@@ -95,7 +95,7 @@ def a_cluster_keeps_the_format_of_a_missing_node_and_its_vectors(folder):
         assert node.send("PUT", "/collections/c/points", lacking).status == 400
         assert node.send("POST", "/collections/c/points/batch", {"operations": [{"upsert": lacking}]}).status == 400
         assert node.send("PUT", "/collections/c/points", {"points": [{"id": 1000}]}).result
-        assert node.send("GET", "/cluster").result["format"] == 4
+        wait_until(lambda: node.send("GET", "/cluster").result["format"] == 5)
         cluster.start(3)
         cluster.check_agreement()
 

@@ -14,6 +14,7 @@ import ssl
 import struct
 import subprocess
 
+import pytest
 from cluster_support import PEER_PORT, TOKEN, Cluster
 from server_support import ROOT, program, read_to_end, wait_until
 
@@ -22,7 +23,9 @@ PKCS8_ED25519 = bytes.fromhex("302e020100300506032b657004220420")  # precedes th
 # These are in the form of net/cluster/codec.h.
 ASK_IDENTITY = [0, 0]
 CHANGE_ALIASES = 6
-QUORUM = 1
+QUORUM, LAST_LEVEL_OF_0_4 = 1, 5
+# An Identity, and Traits with the format 4, each after a status of success.
+ANSWERS_OF_0_4 = [[0, 0, 0, 2, 7, 0], [0, 0, 0, 3, 4, 0, 0]]
 
 XXH3 = ctypes.CDLL("libxxhash.so.0").XXH3_64bits_withSeed
 XXH3.argtypes, XXH3.restype = [ctypes.c_char_p, ctypes.c_size_t, ctypes.c_uint64], ctypes.c_uint64
@@ -52,9 +55,9 @@ class Peer:
         self.member, self.controls = self.context(TOKEN), itertools.count()
         self.cluster_id = self.ask_cluster_id()
 
-    def context(self, token):
+    def context(self, token, protocol=ssl.PROTOCOL_TLS_CLIENT):
         """Derives the key as net/transport/tls.cc does. Without a token, there is no certificate."""
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context = ssl.SSLContext(protocol)
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
         if token:
             seed = hashlib.scrypt(token.encode(), salt=b"grape cluster", n=1 << 13, r=8, p=1, dklen=32)
@@ -79,7 +82,7 @@ class Peer:
         return self.flatc(json.dumps(members).encode(), "--binary")
 
     def hello(self, **changes):
-        return {"cluster_id": self.cluster_id, "from": 2, "to": 1, **changes}
+        return {"cluster_id": self.cluster_id, "from": 2, "to": 1, "address": "", **changes}
 
     def write(self, request, hello, group=0):
         attempt = {"group": group, "call": random.randrange(1, 1 << 62), "level": QUORUM, "request": request}
@@ -89,13 +92,16 @@ class Peer:
         connection = socket.create_connection(self.address, timeout=30)
         return context.wrap_socket(connection) if context else connection
 
+    def read_frame(self, stream, number=0):
+        header = stream.read(16)
+        body = stream.read(struct.unpack_from("<I", header)[0])
+        assert frame(body, number) == header + body
+        return json.loads(self.flatc(body, "--json", "--strict-json", "--"))
+
     def ask_cluster_id(self):
         with self.connect(self.member) as connection, connection.makefile("rb") as replies:
             connection.sendall(frame(self.encode(question=ASK_IDENTITY), 0))
-            header = replies.read(16)
-            body = replies.read(struct.unpack_from("<I", header)[0])
-        assert frame(body, 0) == header + body
-        reply = iter(json.loads(self.flatc(body, "--json", "--strict-json", "--"))["question"])
+            reply = iter(self.read_frame(replies)["question"])
         # A status of three numbers, a struct with the key, and the catalogue as a text and a struct.
         return [take_number(reply) for _ in range(8)][-1]
 
@@ -186,6 +192,51 @@ def replayed_frames_change_nothing(folder):
             read_to_end(connection)
         peer.expect_close(recorded, None)
         peer.check_unchanged()
+
+
+@contextlib.contextmanager
+def listening(peer, address):
+    """Yields a socket that accepts the connections of nodes."""
+    with peer.context(TOKEN, ssl.PROTOCOL_TLS_SERVER).wrap_socket(socket.create_server((address, PEER_PORT)),
+                                                                  server_side=True) as listener:
+        listener.settimeout(30)
+        yield listener
+
+
+def a_node_of_version_0_4_gets_and_sends_no_messages(folder):
+    with Cluster(folder, 1) as cluster:
+        peer = Peer(folder, cluster)
+        old_hello = peer.hello()
+        del old_hello["address"]
+        peer.expect_close(frame(peer.write(alias_command("attack"), old_hello), 0), peer.member)
+        wait_until(lambda: "node 2 runs Grape 0.3 or 0.4" in peer.node.log())
+        peer.check_unchanged()
+        cluster.start(2)
+        cluster.kill(2)
+        first = {}
+        with listening(peer, cluster.address(2)) as listener:
+            while "hello" not in first:
+                with listener.accept()[0] as connection, connection.makefile("rb") as frames:
+                    first = peer.read_frame(frames)
+        assert first["messages"][0]["attempt"]["level"] > LAST_LEVEL_OF_0_4
+
+
+@pytest.mark.parametrize("option", ["--join", "--bootstrap"])
+def a_server_forms_no_cluster_with_version_0_4(folder, option):
+    with Cluster(folder, 1) as cluster:
+        peer, old, new = Peer(folder, cluster), cluster.address(2), cluster.address(3)
+    with listening(peer, old) as listener, subprocess.Popen(
+            [program(), os.path.join(folder, "db"), "--port", "0", "--grpc-port", "0",
+             option, old if option == "--join" else f"{old},{new}", "--set", f"cluster.token={TOKEN}",
+             "--set", f"cluster.p2p.host={new}"], stderr=subprocess.PIPE, text=True) as server:
+        try:
+            with listener.accept()[0] as connection, connection.makefile("rb") as frames:
+                for number, answer in enumerate(ANSWERS_OF_0_4):
+                    peer.read_frame(frames, number)
+                    connection.sendall(frame(peer.encode(question=answer), number))
+                assert f"{old}:{PEER_PORT} runs Grape 0.3 or 0.4" in server.communicate(timeout=30)[1]
+        finally:
+            server.kill()
 
 
 def a_server_with_another_token_cannot_join(folder):

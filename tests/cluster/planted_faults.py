@@ -30,7 +30,7 @@ FAULTS = [
     ("failed_move_forgotten", FAILED_MOVE, REGIONS, "tasks.fail(ticket, ids);", "{}"),
     ("write_by_old_catalogue", PAUSE, "net/cluster/gateway/context.cc", "if (!confirmation) run({});",
      "if (!confirmation) confirmation = Outcome();"),
-    ("no_moment", SNAPSHOT, MOMENT, "directories_.size() > 1 && catalogue_.format >= 2", "false"),
+    ("no_moment", SNAPSHOT, MOMENT, "GRAPE_TRY(keep_one_moment());", ""),
     ("writes_not_paused", SNAPSHOT, MOMENT, "collection_, hold_ms, left_ms}", "collection_, 0, 0}"),
     ("no_last_round", TENANTS, COPY, "GRAPE_TRY(copy_changes().status());", ""),
     ("changes_not_copied", TENANTS, COPY, " || known.mapped() != point.version", ""),

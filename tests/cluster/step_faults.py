@@ -2,7 +2,7 @@
 """Kills, pauses or partitions a node at each step of a move, a split and an upgrade, under load. The same happens at
 random moments of snapshots, of moves between regions, and of copies to a shard key.
 
-usage: step_faults.py GRAPE_SERVER [--old GRAPE_SERVER]... [--only PATTERN]
+usage: step_faults.py GRAPE_SERVER [--old GRAPE_SERVER] [--only PATTERN]
 
 Each case must finish its operation, keep all acknowledged writes, and have only linearizable reads. In a rolling
 restart, no request may fail. Upgrades need --old. All cases take over an hour; `./dev cluster-faults` runs them.
@@ -346,7 +346,7 @@ def key_copy(folder, fault):
             assert {each["id"] for each in found["points"]} == acknowledged
 
 
-def all_cases(old_servers):
+def all_cases(old):
     yield "rolling restart", rolling_restart
     for fault, step, victim in itertools.product(FAULTS, MOVE_STEPS, ["source", "target", "follower", "catalogue"]):
         yield f"move, {step}: {fault} {victim}", functools.partial(move, step=step, fault=fault, victim=victim)
@@ -357,10 +357,10 @@ def all_cases(old_servers):
             yield f"abort, {step}: {fault} {victim}", functools.partial(case, aborts=True)
     for fault, case in itertools.product(FAULTS, [regions, snapshots, key_copy]):
         yield f"{case.__name__}: {fault}", functools.partial(case, fault=fault)
-    for number, old in enumerate(old_servers, 1):
-        yield f"upgrade {number} without faults", functools.partial(rolling_restart, old=old)
+    if old:
+        yield "upgrade without faults", functools.partial(rolling_restart, old=old)
         for fault, victim in itertools.product(FAULTS, ["upgraded", "other"]):
-            yield f"upgrade {number}: {fault} {victim}", functools.partial(upgrade, old=old, fault=fault, victim=victim)
+            yield f"upgrade: {fault} {victim}", functools.partial(upgrade, old=old, fault=fault, victim=victim)
 
 
 def passes(case):
@@ -384,7 +384,7 @@ def passes(case):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("server")
-    parser.add_argument("--old", type=os.path.abspath, action="append", default=[], help="an earlier server")
+    parser.add_argument("--old", type=os.path.abspath, help="the server of the previous release")
     parser.add_argument("--only", default="", help="a regular expression for the names of the cases")
     arguments = parser.parse_args()
     os.environ["GRAPE_SERVER"] = arguments.server

@@ -1,4 +1,4 @@
-"""Upgrades a cluster node by node under load. GRAPE_OLD_SERVER is the grape-server of an earlier version."""
+"""Upgrades a cluster node by node under load. GRAPE_OLD_SERVER is the grape-server of the previous release."""
 
 import os
 
@@ -6,12 +6,11 @@ import pytest
 from cluster_support import Cluster, Load
 from server_support import Server, wait_until
 
-NEW_SEARCHES = [{"query": {"ask": {"text": "a Word", "vector": [1, 2]}}},
-                {"query": {"text": {"query": "wrod", "typos": True}}, "using": "text"},
-                {"query": {"text": "word"}, "using": "text", "with_payload": True, "matches_key": "found"},
-                {"filter": "text matches 'A W*' ignoring case"}, {"filter": "text contains wrod with typos"}]
 SEARCHES = [{"query": [1, 2], "with_payload": True}, {"query": {"text": "word"}, "using": "text"},
-            {"prefetch": [{"query": [1, 2]}, {"query": [2, 1]}], "query": {"fusion": "dbsf"}}]
+            {"prefetch": [{"query": [1, 2]}, {"query": [2, 1]}], "query": {"fusion": "dbsf"}},
+            {"query": {"ask": {"text": "a Word", "vector": [1, 2]}}},
+            {"query": {"text": {"query": "wrod", "typos": True}}, "using": "text"},
+            {"filter": "text matches 'A W*' ignoring case"}]
 
 
 class Mixed(Cluster):
@@ -32,10 +31,6 @@ def use_everywhere(cluster, name):
         for other in cluster.nodes.values():
             assert other.send("GET", own).result["points_count"] == 9
             assert all(len(other.send("POST", f"{own}/points/query", each).result["points"]) == 9 for each in SEARCHES)
-            if any(other is cluster[each] for each in cluster.nodes.keys() - cluster.old):
-                for search in NEW_SEARCHES:
-                    reply = other.send("POST", f"{own}/points/query", search)
-                    assert b"finish the upgrade" in reply.body or len(reply.result["points"]) == 9
             assert other.send("POST", f"{own}/points/payload?wait=true", {"points": [99], "payload": {}}).status == 404
             assert other.send("PUT", own, {"vectors": {}}).status == 409
 
@@ -51,8 +46,6 @@ def a_cluster_upgrades_node_by_node(folder):
     split, stored = {"start_resharding": {"direction": "up"}}, set()
     with Mixed(folder) as cluster:
         cluster.create(shard_number=3)
-        cluster.create("two", replication_factor=2)
-        old_format = cluster[1].send("GET", "/cluster").result.get("format", 0)
         for number in (1, 2, 3):
             with Load(cluster, [each for each in (1, 2, 3) if each != number], first_id=number * 1000000) as load:
                 load.wait_for_progress()
@@ -61,20 +54,10 @@ def a_cluster_upgrades_node_by_node(folder):
                 cluster.start(number)
                 wait_until(lambda number=number: cluster[number].send("GET", "/readyz").status == 200)
                 use_everywhere(cluster, f"during{number}_")
-                if number != 3 and old_format != 0:
-                    assert cluster[number].send("POST", "/collections/c/cluster", split).result
-                    wait_for_shards(cluster, 3 + number)
-                elif number != 3:
-                    assert b"finish the upgrade" in cluster[1].send("POST", "/collections/c/cluster", split).body
-                    assert b"finish the upgrade" in cluster[1].send("PATCH", "/collections/c", {"recall": 0.9}).body
-                    packed = {"vectors": {"size": 2, "distance": "Dot", "datatype": "turbo8"}}
-                    assert b"finish the upgrade" in cluster[1].send("PUT", "/collections/packed", packed).body
+                assert cluster[number].send("POST", "/collections/c/cluster", split).result
+                wait_for_shards(cluster, 3 + number)
             stored |= load.acknowledged
             cluster.check_agreement()
         newest = cluster[1].send("GET", "/cluster").result["peers"]["1"]["format"]
         wait_until(lambda: cluster[1].send("GET", "/cluster").result["format"] == newest)
-        assert cluster[1].send("POST", "/collections/c/cluster", split).result
-        wait_for_shards(cluster, 4 if old_format == 0 else 6)
-        wait_until(lambda: "arbiters" in cluster[1].send("GET", "/collections/two/cluster").result)
-        cluster.check_agreement()
         assert cluster.ids() == stored

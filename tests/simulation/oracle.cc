@@ -48,15 +48,6 @@ void check_change(cluster::GroupId group, const raft::Configuration& before,
             " changed several voters at once");
 }
 
-bool fits_format_0(const cluster::Catalogue& catalogue) {
-    const auto has_zone = [](const auto& each) { return !each.second.zone.empty(); };
-    const auto is_changing = [](const auto& each) {
-        return each.second.is_splitting() || each.second.replicas != 0;
-    };
-    return std::ranges::none_of(catalogue.nodes, has_zone) &&
-           std::ranges::none_of(catalogue.shards, is_changing);
-}
-
 uint64_t splits_in(const std::string& request) {
     return request.starts_with("request ") ? std::stoull(request.substr(8)) : 0;
 }
@@ -196,8 +187,6 @@ void Oracle::note_catalogue(const cluster::Catalogue& catalogue) {
     require(known->second == hash, "different catalogues at index ", catalogue.index);
     if (!is_new) return;
     require(catalogue.is_consistent(), "inconsistent catalogue at index ", catalogue.index);
-    require(catalogue.format != 0 || fits_format_0(catalogue), "the catalogue at index ",
-            catalogue.index, " has values that its format lacks");
     if (catalogue.index != catalogues_.rbegin()->first) return;
     for (const auto& [group, shard] : catalogue.shards) {
         if (shard.parent != 0) parents_.try_emplace(group, shard.parent);

@@ -54,8 +54,6 @@ FAULTS = [
     ("sleep_without_leader", "net/cluster/sleep.cc", "return Rest::orphaned;",
      "return replica.is_asleep() ? Rest::asleep : Rest::awake;"),
     ("leader_never_sleeps", "net/cluster/sleep.cc", "? Rest::asleep : Rest::drowsy;", "? Rest::awake : Rest::drowsy;"),
-    ("command_before_format", "net/cluster/node.cc",
-     "format_of(*command) <= view_.catalogue->format", "format_of(*command) <= options_.format"),
     ("stop_before_hand_over", "net/cluster/node.cc", "is_handing_over_ |= !successors.empty();", ""),
     ("shrink_in_one_step", "net/cluster/membership.cc", "Configuration smaller = without(next, each.id);",
      "Configuration smaller = next; std::erase_if(smaller.members, [&](const Member& other) {"

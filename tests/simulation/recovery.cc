@@ -120,7 +120,7 @@ std::string Recovery::misplaced(const Shard& shard) const {
 // A lost node that was never upgraded keeps the cluster in its format until it is removed.
 std::string Recovery::misplaced() const {
     const std::shared_ptr<const Catalogue> catalogue = world_.catalogue();
-    if (catalogue->format != cluster::kFormat)
+    if (catalogue->format != kNextFormat)
         return catalogue->nodes.contains(lost_) ? "" : "the format was not raised";
     for (const auto& [id, node] : catalogue->nodes) {
         if (id != lost_ && node.zone != world_.zone_of(id))
@@ -179,8 +179,8 @@ void Recovery::restart(NodeId id) {
     world_.stop(id);
     for (const auto& [group, shard] : before->shards) {
         const cluster::Replica* replica = world_.node(id)->find_replica(group);
-        const bool can_hand_over = world_.format_of(id) != 0 && shard.wanted.size() > 1 &&
-                                   !shard.is_moving && before == world_.catalogue();
+        const bool can_hand_over =
+            shard.wanted.size() > 1 && !shard.is_moving && before == world_.catalogue();
         require(!can_hand_over || replica == nullptr || !replica->group().is_leader(), "node ", id,
                 " stopped as the leader of group ", group);
     }
@@ -255,8 +255,7 @@ void Recovery::change_data() {
 void Recovery::cut_one_link() {
     const std::shared_ptr<const Catalogue> catalogue = world_.catalogue();
     const auto& [group, shard] = *catalogue->shards.rbegin();
-    if (catalogue->format < 5 || shard.settled.size() < 3 || group == kMetadataGroup ||
-        world_.leader_of(group) == nullptr)
+    if (shard.settled.size() < 3 || group == kMetadataGroup || world_.leader_of(group) == nullptr)
         return;
     const NodeId leader = cluster::node_of(world_.leader_of(group)->id());
     const NodeId id = cluster::node_of(shard.settled[leader == cluster::node_of(shard.settled[0])]);
@@ -360,6 +359,7 @@ uint64_t count_sleeping_groups(const World& world) {
 void check_recovery(World& world, Counts& counts, NodeId lost,
                     const std::function<void()>& start_joined_machines) {
     Recovery recovery(world, lost, start_joined_machines);
+    if (world.is_legacy()) world.upgrade_all(lost);
     recovery.wait_until_settled(false);
     recovery.call_everywhere();
     for (const NodeId id : world.machines()) recovery.restart(id);

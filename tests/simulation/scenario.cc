@@ -105,8 +105,7 @@ Scenario::Scenario(uint64_t seed, Counts& counts)
         ++last_key_;
         founders.push_back({last_key_, base::cat("node", left), false, zone_of(last_key_)});
     }
-    const uint64_t format =
-        world_.chance(300) ? world_.between(0, cluster::kFormat - 1) : cluster::kFormat;
+    const uint64_t format = world_.chance(300) ? world_.between(4, cluster::kFormat) : kNextFormat;
     const Catalogue catalogue = Catalogue::found(founders, format);
     for (const auto& [id, node] : catalogue.nodes)
         world_.add_machine(id, catalogue, format, zone_of(id));
@@ -410,7 +409,7 @@ void Scenario::move_alias() {
 
 // Several upserts run at once, and a fault often hits the node of one of them.
 void Scenario::move_points() {
-    if (world_.catalogue()->format < 5) return upgrade();
+    if (world_.is_legacy()) return upgrade();
     if (world_.catalogue()->find_collection(kPlaced) == nullptr) {
         return command(cluster::AddCollection{.name = kPlaced,
                                               .seed = "seed",
@@ -486,6 +485,7 @@ void Scenario::change_replication() {
 }
 
 void Scenario::upgrade() {
+    if (world_.is_legacy()) return world_.upgrade_all(lost_);
     const NodeId id = any_victim();
     if (id == lost_) return;
     world_.stop(id);
@@ -515,9 +515,10 @@ void Scenario::rest() {
 void Scenario::start_joined_machines() {
     const std::shared_ptr<const Catalogue> catalogue = world_.catalogue();
     const std::vector<NodeId> machines = world_.machines();
+    const uint64_t format = world_.is_legacy() ? catalogue->format : kNextFormat;
     for (const auto& [id, node] : catalogue->nodes) {
         if (std::ranges::count(machines, id) == 0)
-            world_.add_machine(id, *catalogue, cluster::kFormat, zone_of(id));
+            world_.add_machine(id, *catalogue, format, zone_of(id));
     }
 }
 

@@ -98,7 +98,7 @@ void World::start(NodeId id) {
     for (const auto& [replica, data] : machine.data) stored.applied[replica] = data.durable.index;
     cluster::NodeOptions options = options_;
     options.format = machine.format;
-    options.zone = machine.format == 0 ? "" : machine.zone;
+    options.zone = machine.zone;
     machine.node = std::make_unique<cluster::Node>(std::move(stored), options, random_(), now_ms_);
     carry_out(machine);
     on(machine, now_ms_ + between(1, cluster::kTickMs), [this, &machine] { tick(machine); });
@@ -106,14 +106,22 @@ void World::start(NodeId id) {
 
 void World::stop(NodeId id) {
     const Machine& machine = machines_.at(id);
-    if (machine.node == nullptr || machine.format == 0) return;  // that version ends at once
+    if (machine.node == nullptr) return;
     tell(id, cluster::Stop{});
     while (!machine.node->view().has_stopped) run_for(10);
 }
 
 void World::upgrade(NodeId id) {
-    const uint64_t format = std::exchange(machines_.at(id).format, cluster::kFormat);
-    counts_.upgrades += format == cluster::kFormat ? 0 : 1;
+    const uint64_t format = std::exchange(machines_.at(id).format, kNextFormat);
+    counts_.upgrades += format == kNextFormat ? 0 : 1;
+}
+
+void World::upgrade_all(NodeId lost) {
+    for (const NodeId id : machines()) crash(id);
+    for (auto& [id, machine] : machines_) machine.format = cluster::kFormat;
+    for (const NodeId id : machines()) {
+        if (id != lost) start(id);
+    }
 }
 
 void World::crash(NodeId id) {
@@ -375,7 +383,6 @@ void World::apply(Machine& machine, const Job& job) {
         if (state.fork_index == data.index && step->kind == cluster::SplitStep::Kind::freeze) {
             end_halves(machine, job.replica.group, data);
         } else if (state.fork_index == data.index) {
-            require(machine.format != 0, "a node of the format 0 got a step of a split");
             oracle.note_fork(state.child, data);
             if (!chance(100)) machine.forks[state.child] = data;  // or the disk is too full
         }

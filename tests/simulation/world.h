@@ -26,6 +26,9 @@ struct Weather {
 // Does to a log what the disk of a node does.
 void change_log(raft::StoredLog& log, const raft::LogChange& change);
 
+// The format of a later version, for rolling upgrades. Only its number differs.
+inline constexpr uint64_t kNextFormat = cluster::kFormat + 1;
+
 class World {
   public:
     World(uint64_t seed, const cluster::NodeOptions& options, Counts& counts);
@@ -43,8 +46,12 @@ class World {
                      uint64_t format = cluster::kFormat, std::string zone = {});
     // Like SIGTERM, but the process stays until crash() ends it.
     void stop(NodeId id);
-    // The next start has the newest version.
+    // The next start has kNextFormat.
     void upgrade(NodeId id);
+    // Whether the machines run version 0.3 or 0.4.
+    bool is_legacy() const { return format_of(machines().front()) < cluster::kOldestPeerFormat; }
+    // Crashes all machines, and starts all except `lost` with cluster::kFormat.
+    void upgrade_all(NodeId lost);
     void start(NodeId id);
     // Simulates a power failure: unsynced writes may be lost.
     void crash(NodeId id);

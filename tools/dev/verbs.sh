@@ -11,7 +11,7 @@ usage: ./dev COMMAND [OPTION...]
   serve [OPTION...]    build and start the server, with the data of the demo
   cluster              start three nodes with the data of the demo, kill one, and show that
                        searches and writes go on
-  upgrade-cluster      upgrade clusters of 0.3 and 0.4 node by node; needs the git history
+  upgrade-cluster      upgrade a cluster of 0.5 node by node; needs the git history
   cluster-faults [--only PATTERN]
                        kill, pause and partition nodes at each step of a move, a split and an
                        upgrade; needs the git history
@@ -148,8 +148,8 @@ verb_cluster() {
         "$BUILD/server/tools/grape/grape"
 }
 
-# The last commits of the released formats of clusters, from 0 on.
-OLD_CLUSTERS=(2b664a7b14 b70ac60b ddb7480f 7a40bbf1 ba3967f5)
+# The last commit of the previous release.
+PREVIOUS_RELEASE=4a14bb50
 
 # Builds the server of a commit, and prints its path.
 build_old_server() {
@@ -159,38 +159,33 @@ build_old_server() {
         mkdir -p "$old"
         git archive "$1" | tar -x -C "$old" || fail "the commit $1 is missing; fetch the whole history"
         CC="ccache gcc" CXX="ccache g++" meson setup "$old/build" "$old" -Dserver=true -Dtests=false \
-            -Doptimization=0 -Ddebug=false -Ddebug_checks=false >&2 || fail "meson failed for $1, see above"
+            -Doptimization=0 -Ddebug=false -Ddebug_checks=false "${WITH_CLUSTER[@]}" >&2 ||
+            fail "meson failed for $1, see above"
     fi
     build "server-$1/build" net/server/grape-server
     realpath "$old/build/net/server/grape-server"
 }
 
 prepare_cluster_tests() {
-    need_packages libleveldb-dev iproute2 nftables python3-venv
+    need_packages iproute2 nftables python3-venv
     need_python tests/requirements.txt
-    need_system_libraft
     configure_server
     build server net/server/grape-server
 }
 
 verb_upgrade-cluster() {
-    local commit old
+    local old
     prepare_cluster_tests
-    for commit in "${OLD_CLUSTERS[0]}" "${OLD_CLUSTERS[-1]}"; do
-        old=$(build_old_server "$commit")
-        GRAPE_OLD_SERVER=$old GRAPE_SERVER=$BUILD/server/net/server/grape-server "$BUILD/python/bin/pytest" \
-            tests/cluster/upgrade_test.py
-    done
+    old=$(build_old_server "$PREVIOUS_RELEASE")
+    GRAPE_OLD_SERVER=$old GRAPE_SERVER=$BUILD/server/net/server/grape-server "$BUILD/python/bin/pytest" \
+        tests/cluster/upgrade_test.py
 }
 
 verb_cluster-faults() {
-    local commit old options=()
+    local old
     prepare_cluster_tests
-    for commit in "${OLD_CLUSTERS[@]}"; do
-        old=$(build_old_server "$commit")
-        options+=(--old "$old")
-    done
-    "$BUILD/python/bin/python3" -B tests/cluster/step_faults.py "$BUILD/server/net/server/grape-server" "${options[@]}" "$@"
+    old=$(build_old_server "$PREVIOUS_RELEASE")
+    "$BUILD/python/bin/python3" -B tests/cluster/step_faults.py "$BUILD/server/net/server/grape-server" --old "$old" "$@"
 }
 
 verb_openapi() {

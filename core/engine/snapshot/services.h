@@ -62,8 +62,8 @@ struct Services {
     // Deleted keys and their values that the tables of the store may still contain.
     std::atomic<uint64_t> removed_bytes{0};
     std::atomic<bool> needs_version_0_4{false},
-        has_payload_files{false};                // flags in the file GRAPE
-    uint64_t discarded_log_bytes = 0;            // incomplete writes discarded at open
+        has_payload_files{false};      // flags in the file GRAPE
+    uint64_t discarded_log_bytes = 0;  // incomplete writes discarded at open
 
     // Cached results of filter conditions on segments of payload indexes.
     mutable index::field::BitsetCache field_answers{base::limits::field_answers_bytes};

@@ -131,7 +131,6 @@ void ArchiveKeeper::run() {
 
 Status ArchiveKeeper::step(Progress& sum) {
     const std::shared_ptr<const View> view = host_.view();
-    if (view->catalogue->format < 5) return needs_upgrade();
     if (claimed_ms_ == 0 || (!claimed_.ok() && monotonic_ms() >= claimed_ms_ + kClaimEveryMs))
         static_cast<void>(claim());
     std::erase_if(duties_,

@@ -41,12 +41,6 @@ Status check_factor(const std::optional<JsonValue>& settings, size_t replicas) {
         "send the header x-grape-acknowledge: all instead");
 }
 
-Status check_limits_are_known(const Context& context, const std::optional<JsonValue>& limits) {
-    const bool is_too_new =
-        request::has_limits_of_0_5(limits) && context.host.view()->catalogue->format < 5;
-    return is_too_new ? needs_upgrade() : Status();
-}
-
 void add_counts(reply::CollectionInfo& sum, const reply::CollectionInfo& part) {
     using Info = reply::CollectionInfo;
     for (const auto count : {&Info::points_count, &Info::segments_count, &Info::unflushed_vectors,
@@ -206,7 +200,7 @@ Status plan_regions(const Context& context, const request::CollectionConfig& con
     add.regions = regions.encoded();
     add.region_count = regions.count();
     add.shards = std::max(add.shards / regions.count(), 1u);
-    if (sample == nullptr || context.host.view()->catalogue->format < 5) return {};
+    if (sample == nullptr) return {};
     GRAPE_ASSIGN(add.region_shards, read_region_shards(*config.qdrant_settings, regions.count()));
     return {};
 }
@@ -300,12 +294,11 @@ Result<request::CreateCollection> creation_like(const reply::CollectionInfo& inf
 
 Body create_collection(const Context& context, const request::CreateCollection& request,
                        const Defaults& defaults, const Sample* sample) {
-    GRAPE_TRY(check_limits_are_known(context, request.config.strict_mode_config));
     // The shards cannot report an error of their first command.
     GRAPE_ASSIGN(const Scratch scratch, open_scratch());
     GRAPE_TRY(host::run_internal(*scratch, request).status());
     const std::optional<JsonValue>& settings = request.config.qdrant_settings;
-    GRAPE_ASSIGN(const raft::Data seed, context.encode({request, {}}));
+    GRAPE_ASSIGN(const raft::Data seed, encode_for_shard({request, {}}));
     const uint32_t replicas = setting(settings, "replication_factor", defaults.replicas);
     const std::string& staged = context.consistency.staged;
     AddCollection add = {staged.empty() ? request.collection : staged, *seed,
@@ -335,7 +328,7 @@ Body create_collection(const Context& context, const request::CreateCollection& 
 
 Status stage_shard(const Context& context, const request::CreateCollection& request,
                    const Shard& like) {
-    GRAPE_ASSIGN(const raft::Data seed, context.encode({request, {}}));
+    GRAPE_ASSIGN(const raft::Data seed, encode_for_shard({request, {}}));
     GRAPE_TRY(host::check_command(*seed));
     // The shard stays on its nodes if they all work.
     const std::shared_ptr<const View> view = context.host.view();
@@ -356,7 +349,6 @@ Body run(const Context& context, const request::UpdateCollection& request) {
     GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, request.collection));
     if (shards.regions() != nullptr && request.change_feed_commits.value_or(0) != 0)
         return no_feed_with_regions();
-    GRAPE_TRY(check_limits_are_known(context, request.strict_mode_config));
     GRAPE_ASSIGN(const bool has_keys, change_keys(context, shards.name(), request.qdrant_settings));
     if (has_keys) return boolean_reply(true);
     const uint32_t before = replicas_of(shards.shard(0));

@@ -67,9 +67,8 @@ Status Context::wait_for_split() const {
     return host.latest_catalogue(kUnavailableMs).status();
 }
 
-Result<raft::Data> Context::encode(const request::Request& part) const {
-    raft::Data bytes = host::encode_request(part, host.view()->catalogue->format);
-    if (bytes == nullptr) return needs_upgrade();
+Result<raft::Data> encode_for_shard(const request::Request& part) {
+    raft::Data bytes = host::encode_request(part);
     if (bytes->size() <= host::kCommandBytesMax) return bytes;
     return Status::make_limit("the request is too large for a cluster (maximum ",
                               host::kCommandBytesMax, " bytes for each shard)");

@@ -54,8 +54,6 @@ struct Context {
     base::Status change_catalogue_once(const Command& command) const;
     // Pauses for a split, and updates the catalogue. Returns Code::busy when the time is over.
     base::Status wait_for_split() const;
-    // Returns the request in the format of the cluster.
-    base::Result<raft::Data> encode(const request::Request& part) const;
 
     // For the writes to shards. Each shard gets at most one that succeeds, until this is cleared.
     mutable std::string idempotency_key = request.write.idempotency_key;
@@ -75,6 +73,9 @@ base::Result<reply::ReplyTo<Read>> get_from(const Place& place, Read body) {
     GRAPE_ASSIGN(reply::Reply reply, place(std::move(body)));
     return std::get<reply::ReplyTo<Read>>(std::move(reply.body));
 }
+
+// Returns Code::limit if the request is too large for a shard.
+base::Result<raft::Data> encode_for_shard(const request::Request& part);
 
 // A database in memory, for work that does not belong to one shard.
 using Scratch = std::unique_ptr<engine::Database>;

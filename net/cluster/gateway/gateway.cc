@@ -190,8 +190,6 @@ Result<reply::Reply> execute(host::Host& host, const Defaults& defaults,
         return Status::make_unsupported("transaction: not supported in a cluster; use ",
                                         "batch_update within one shard, or if_version");
     }
-    if (!request.write.idempotency_key.empty() && host.view()->catalogue->format < 5)
-        return needs_upgrade();
     const Context context = {host, consistency, request};
     Body body = run_with_current_catalogue({context, defaults});
     while (body.status().code() == base::Code::retry) {  // a read has met a split

@@ -248,8 +248,7 @@ Status RegionWriter::write(const request::UpsertPoints& upsert) {
     GRAPE_ASSIGN(Targets targets, choose_targets(upsert, has_condition));
     upsert_ = &upsert;
     const Context& context = shards_->context();
-    if (shards_->catalogue().format < 5 || is_staged(shards_->listed_name()))
-        return send_upsert(std::move(targets), has_condition);
+    if (is_staged(shards_->listed_name())) return send_upsert(std::move(targets), has_condition);
     repair::OwnTasks& tasks = context.host.own_tasks();
     repair::OwnTasks::Ticket ticket = tasks.share(shards_->catalogue(), shards_->name());
     if (ticket == nullptr) {

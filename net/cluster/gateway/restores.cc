@@ -16,28 +16,6 @@ using payload::PointId;
 
 namespace {
 
-// Creates a collection in the cluster. The result reaches only that collection, also if a client
-// gives its name to another one.
-Result<Place> create_in_cluster(host::Host& host, const Defaults& defaults,
-                                const request::CreateCollection& create, const Sample& sample) {
-    Consistency consistency;
-    const request::Request request = {.body = create, .write = {}, .is_internal = true};
-    GRAPE_TRY(create_collection({host, consistency, request}, create, defaults, &sample).status());
-    const auto catalogue = host.latest_catalogue(kUnavailableMs);
-    if (!catalogue.ok())
-        return catalogue.status().with_context(
-            base::cat("'", create.collection, "' is incomplete; delete it"));
-    const auto found = (*catalogue)->collections.find(create.collection);
-    const auto is_seed = [&](uint64_t format) {
-        const raft::Data seed = host::encode_request({create, {}}, format);
-        return seed != nullptr && *seed == found->second.seed;
-    };
-    if (found == (*catalogue)->collections.end() || !(is_seed(kFormat) || is_seed(0)))
-        return Status::make_not_found("collection_name: '", create.collection,
-                                      "' was deleted during the request");
-    return place_of(host, {.first_shard = found->second.shards.front()});
-}
-
 // Passes the ids in ascending order, page by page.
 Status visit_ids(const Place& source, const std::string& name, const auto& visit) {
     request::ScrollPoints scroll;
@@ -158,22 +136,6 @@ Status replace_shard_by(host::Host& host, const Temporary& copy, const std::stri
         [&](const Context& context) { return stage_shard(context, create, shard); }, check);
 }
 
-// Nothing is deleted before all points are written, so the request can be repeated after an error.
-Status overwrite_shard(host::Host& host, const Temporary& copy, const std::string& name,
-                       const Place& cluster, const std::function<bool(const PointId&)>& belongs) {
-    GRAPE_TRY(copy_points(host, copy.place(), name, cluster));
-    return visit_ids(cluster, name, [&](std::vector<PointId> ids) -> Status {
-        GRAPE_ASSIGN(const auto kept,
-                     get_from(copy.place(), request::GetPoints{name, ids, {}, {}}));
-        std::erase_if(ids, [&](const PointId& id) {
-            return !belongs(id) ||
-                   std::ranges::binary_search(kept.points, id, {}, &reply::ReplyPoint::id);
-        });
-        if (ids.empty()) return {};
-        return cluster(request::DeletePoints{name, {std::move(ids)}}).status();
-    });
-}
-
 Status stage_collection(host::Host& host, const Defaults& defaults, const std::string& name,
                         const Place& source, const std::function<Status()>& check = {}) {
     GRAPE_ASSIGN(const auto info, get_from(source, request::GetCollection{name}));
@@ -195,7 +157,6 @@ Status move_collection(host::Host& host, const Defaults& defaults, const std::st
         return folder / base::cat("moved.", collection.shards.front());
     };
     GRAPE_ASSIGN(const auto before, host.latest_catalogue(kUnavailableMs));
-    if (before->format < 5) return needs_upgrade();
     const Collection* present = before->find_collection(name);
     if (present != nullptr && base::exists(mark_of(*present))) return {};
     const auto check = [&]() -> Status {
@@ -269,23 +230,10 @@ Status take_over_database(host::Host& host, const Defaults& defaults) {
 
 Status restore_collection(host::Host& host, const Defaults& defaults, const std::string& name,
                           const UseDatabase& fill) {
-    GRAPE_ASSIGN(const auto catalogue, host.latest_catalogue(kUnavailableMs));
-    const bool can_stage = catalogue->format >= 5;
-    if (!can_stage && catalogue->find_collection(name) != nullptr) {
-        return Status::make_exists("collection_name: a restore cannot replace '", name,
-                                   "' before all nodes are upgraded; use another name");
-    }
+    GRAPE_TRY(host.latest_catalogue(kUnavailableMs).status());  // fails before a long download
     Temporary copy(host);
     GRAPE_TRY(fill_temporary(host, copy, fill));
-    if (can_stage) return stage_collection(host, defaults, name, copy.place());
-    GRAPE_ASSIGN(const auto info, get_from(copy.place(), request::GetCollection{name}));
-    GRAPE_ASSIGN(const auto create, creation_like(info, name));
-    const Sample sample = {copy.place(), name};
-    GRAPE_ASSIGN(const Place cluster, create_in_cluster(host, defaults, create, sample));
-    Status copied = create_indexes(info, name, cluster);
-    if (copied.ok()) copied = copy_points(host, copy.place(), name, cluster);
-    if (copied.ok() || cluster(request::DeleteCollection{name}).ok()) return copied;
-    return copied.with_context(base::cat("'", name, "' is incomplete; delete it"));
+    return stage_collection(host, defaults, name, copy.place());
 }
 
 Status restore_shard(host::Host& host, const std::string& name, uint64_t shard_id,
@@ -303,15 +251,9 @@ Status restore_shard(host::Host& host, const std::string& name, uint64_t shard_i
         return slot >= first_slot && slot < end_slot &&
                (!whole.has_keys || request::tag_in(id) == shard.key);
     };
-    const uint32_t end = catalogue->end_slot(shard);
-    const auto belongs = [&](const PointId& id) { return is_in(id, shard.first_slot, end); };
     Temporary copy(host);
     GRAPE_TRY(fill_temporary(host, copy, fill));
-    GRAPE_TRY(keep_own_points(copy, name, shard, is_in, end));
-    if (catalogue->format < 5) {
-        return overwrite_shard(host, copy, name,
-                               place_of(host, {.first_shard = whole.shards.front()}), belongs);
-    }
+    GRAPE_TRY(keep_own_points(copy, name, shard, is_in, catalogue->end_slot(shard)));
     return replace_shard_by(host, copy, name, group, shard);
 }
 

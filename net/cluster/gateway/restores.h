@@ -1,8 +1,6 @@
 // Restores a collection or a shard of a cluster from a temporary database. The points are written
 // to a staged collection, and one change of the catalogue puts that in the place of the old data.
 // So a restore that fails changes nothing, and needs no replica of what it replaces.
-//
-// Until a cluster has the format 5, a restore writes to the collection itself, step by step.
 // Thread-safe: the functions block the calling thread.
 #pragma once
 

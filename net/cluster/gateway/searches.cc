@@ -245,7 +245,6 @@ Result<Found> fuse(const Sharded& shards, const QueryPoints& request,
 }
 
 Result<Found> answer(const Sharded& shards, QueryPoints request) {
-    if (shards.catalogue().format < 5) return needs_upgrade();
     const auto& question = std::get<request::Question>(request.query);
     request.prefetch =
         engine::read::searches_for(question, request, request.offset + request.limit);
@@ -272,7 +271,6 @@ Result<Found> answer(const Sharded& shards, QueryPoints request) {
 
 // A formula needs the payloads, so the shards compute it. They get the scores of its prefetches.
 Result<Found> apply_formula(const Sharded& shards, QueryPoints request) {
-    if (shards.catalogue().format == 0) return scatter(shards, std::move(request));
     GRAPE_ASSIGN(const Inputs inputs, run_prefetches(shards, request));
     request::SearchPart part;
     for (const query::Ranking& ranking : inputs.rankings) {

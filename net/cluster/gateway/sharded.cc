@@ -256,7 +256,7 @@ void Sharded::run_anywhere(std::vector<Errand>& errands, Level level, bool is_ch
     std::vector<Call> calls;
     for (Errand& each : errands) {
         if (each.reply) continue;
-        Result<raft::Data> bytes = context_.encode(each.request);
+        Result<raft::Data> bytes = encode_for_shard(each.request);
         const Status valid =
             bytes.ok() && is_write(level) ? host::check_command(**bytes) : bytes.status();
         if (!valid.ok()) {
@@ -290,7 +290,6 @@ Sharded::Replies Sharded::send(const Parts& parts, Level level, bool is_check,
     const bool was_checked = !is_check && checks_whole_reads() &&
                              !std::holds_alternative<request::GetChanges>(client.body);
     const bool is_internal = client.is_internal || hides_expired_ || is_lookup_ || was_checked;
-    const bool is_new = catalogue_->format != 0;
     std::vector<Errand> errands;
     for (const auto& [number, body] : parts) {
         errands.push_back({groups_[number],
@@ -306,14 +305,11 @@ Sharded::Replies Sharded::send(const Parts& parts, Level level, bool is_check,
         if (!is_check && std::holds_alternative<request::QueryPoints>(body))
             ++context_.host.shard_searches();
         // This marks a read that prepares a write, and so also finds points that have expired.
-        if (catalogue_->format >= 4 && !hides_expired_ && !engine::is_read(client) &&
-            engine::is_read(own))
-            own.room_bytes = 1;
-        if (catalogue_->format >= 5 &&
-            (is_write(level) || request::kind_of(body) == request::Kind::points))
+        if (!hides_expired_ && !engine::is_read(client) && engine::is_read(own)) own.room_bytes = 1;
+        if (is_write(level) || request::kind_of(body) == request::Kind::points)
             own.wall_ms = base::Clock::system().wall_ms();
         if (is_write(level)) own.write.idempotency_key = context_.idempotency_key;
-        if (is_new && part != nullptr) own.part = std::make_shared<request::SearchPart>(*part);
+        if (part != nullptr) own.part = std::make_shared<request::SearchPart>(*part);
     }
     if (is_write(level)) {
         run_write(errands, level);

@@ -44,10 +44,8 @@ void Sharded::give_room(std::vector<Errand>& errands, uint64_t divisor) const {
             shards = std::max(shards, shards_on[node_of(replica)]);
         const uint64_t room = view->room_bytes(each.group);
         const uint64_t share = std::max(kRoomBytesMin, room / divisor) / shards;
-        each.request.counts_indexes = catalogue_->format >= 4;
-        // The estimates of earlier formats are rough below the minimum.
-        const uint64_t least = each.request.counts_indexes ? 1 : kRoomBytesMin;
-        each.request.room_bytes = room == 0 ? 0 : std::max(least, share);
+        each.request.counts_indexes = true;
+        each.request.room_bytes = room == 0 ? 0 : std::max<uint64_t>(1, share);
     }
 }
 
@@ -55,11 +53,9 @@ void Sharded::give_room(std::vector<Errand>& errands, uint64_t divisor) const {
 // with more room when it is its turn.
 void Sharded::run_write(std::vector<Errand>& errands, Level level) const {
     if (errands.empty()) return;
-    const bool has_room = catalogue_->format != 0;
-    const bool begins_small =
-        has_room && level != Level::async && can_be_large(errands[0].request.body);
+    const bool begins_small = level != Level::async && can_be_large(errands[0].request.body);
     const uint64_t until_ms = now_ms() + context_.timeout_ms(false);
-    if (has_room) give_room(errands, begins_small ? kSmallDivisor : 1);
+    give_room(errands, begins_small ? kSmallDivisor : 1);
     run_anywhere(errands, level, false);
     if (begins_small && std::ranges::any_of(errands, &Errand::exceeds_limit))
         run_in_turn(errands, level, until_ms);

@@ -43,8 +43,7 @@ struct TextCheckParts {
 
 Status check_texts_in(const Context& context, const std::string& collection, const auto& given) {
     GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, collection));
-    // The nodes of older formats would take the tokens.
-    if (!shards.collection().is_strict || shards.catalogue().format < 5) return {};
+    if (!shards.collection().is_strict) return {};
     request::RequestBody body = given;
     TextCheckParts parts = {collection, shards.name()};
     std::visit(parts, body);

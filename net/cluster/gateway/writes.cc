@@ -114,8 +114,7 @@ Status check_upsert(const Sharded& shards, const request::UpsertPoints& upsert) 
 // A shard refuses its own part if that erases a vector by mistake. This read comes first where
 // other shards would still write or move points, or the client would not get the error.
 Status check_lacking_vectors(const Sharded& shards, const request::RequestBody& body) {
-    const bool shard_refuses =
-        shards.catalogue().format >= 5 && shards.context().consistency.write != Level::async;
+    const bool shard_refuses = shards.context().consistency.write != Level::async;
     if (const auto* upsert = std::get_if<request::UpsertPoints>(&body))
         return shard_refuses && shards.count() == 1 ? Status() : check_upsert(shards, *upsert);
     const auto* batch = std::get_if<request::BatchUpdate>(&body);

@@ -30,6 +30,8 @@ Result<Reply> ask_once(link::Network& network, const std::string& address, const
 }
 
 Result<Catalogue> join(link::Network& network, const std::string& member, const AskToJoin& self) {
+    GRAPE_ASSIGN(const Contact other, contact(network, member));
+    if (other.traits.format < kOldestPeerFormat) return too_old(member);
     GRAPE_ASSIGN(const auto bytes, ask_once<std::string>(network, member, self, kJoinTimeoutMs));
     GRAPE_ASSIGN(Catalogue catalogue, decode_catalogue(bytes));
     if (catalogue.node_with_key(self.key) != 0) return catalogue;
@@ -47,6 +49,7 @@ Result<Catalogue> found(link::Network& network, const std::vector<std::string>& 
         if (!other.ok()) missing = other.status();
         if (!other.ok()) continue;
         const auto& [identity, traits] = *other;
+        if (traits.format < kOldestPeerFormat) return too_old(address);
         founders.push_back({identity.key, address, false, traits.zone, traits.is_gateway});
         format = std::min(format, traits.format);
         if (identity.catalogue.empty()) continue;
@@ -227,6 +230,11 @@ Result<Contact> contact(link::Network& network, const std::string& address) {
     return Contact{std::move(identity), traits.ok() ? *traits : Traits()};
 }
 
+Status too_old(std::string_view node) {
+    return Status::make_invalid(node, " runs Grape 0.3 or 0.4, which cannot be in a cluster with ",
+                                "this version; stop all nodes, upgrade them, and start them again");
+}
+
 Result<NodeRecord> check_joiner(link::Network& network, const Catalogue& catalogue, uint64_t key,
                                 const std::string& address) {
     const Result<Contact> found = contact(network, address);
@@ -241,9 +249,8 @@ Result<NodeRecord> check_joiner(link::Network& network, const Catalogue& catalog
                                     other == 0 ? "another node" : base::cat("node ", other),
                                     ", which is running");
     }
-    if (traits.format < catalogue.format)
+    if (traits.format < std::max(catalogue.format, kOldestPeerFormat))
         return Status::make_invalid("cluster.join: the cluster needs a newer version of Grape");
-    if (catalogue.format == 0) return NodeRecord{key, address};  // it describes itself later
     return NodeRecord{key, address, false, traits.zone, traits.is_gateway};
 }
 

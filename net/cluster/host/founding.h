@@ -24,6 +24,9 @@ struct Contact {
 };
 base::Result<Contact> contact(link::Network& network, const std::string& address);
 
+// Returns Code::invalid with the advice for a node that runs version 0.3 or 0.4.
+base::Status too_old(std::string_view node);
+
 // For a member: returns the record of a node that asks to join, after it has answered at its
 // address. Returns Code::not_found if nothing does, and Code::invalid if it can never join.
 base::Result<NodeRecord> check_joiner(link::Network& network, const Catalogue& catalogue,

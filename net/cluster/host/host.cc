@@ -388,7 +388,6 @@ void Host::end_call(Outcome outcome) {
 }
 
 Outcome Host::change_catalogue(const Command& command, uint64_t timeout_ms) {
-    if (format_of(command) > view()->catalogue->format) return {0, needs_upgrade()};
     const raft::Data bytes = encode_command(command);
     if (bytes->size() > kCommandBytesMax) {
         return {0, Status::make_limit("the request is too large for a cluster (maximum ",

@@ -52,6 +52,11 @@ void Journal::note(const View& view) {
     if (catalogue_ != nullptr && catalogue_ != view.catalogue)
         note_catalogue(*catalogue_, *view.catalogue);
     catalogue_ = view.catalogue;
+    const std::set<NodeId> refused_before = std::exchange(refused_, network_.refused_nodes());
+    for (const NodeId id : refused_) {
+        if (!refused_before.contains(id))
+            write(LogLevel::error, too_old(base::cat("node ", id)).message());
+    }
     for (const auto& [id, node] : catalogue_->nodes) {
         if (!view.is_alive(id)) {
             if (silent_.insert(id).second) note_silence(view, id, node);
@@ -86,10 +91,11 @@ void Journal::note_catalogue(const Catalogue& before, const Catalogue& now) cons
               later ? "' is finished" : "' was taken back");
     }
     if (now.format != before.format)
-        write(LogLevel::info, "all nodes are upgraded; the cluster uses the format ", now.format);
+        write(LogLevel::info, "the cluster uses the format ", now.format);
 }
 
 void Journal::note_silence(const View& view, NodeId id, const NodeRecord& node) {
+    if (refused_.contains(id)) return;
     if (view.report_from(id).has_stopped) return write(LogLevel::info, "node ", id, " has stopped");
     if (view.is_heard(id)) {
         return write(LogLevel::warning, "node ", id, " sends messages, but gets none at ",

@@ -41,7 +41,7 @@ class Journal {
     link::Network& network_;
     std::shared_ptr<const Catalogue> catalogue_;
     std::shared_ptr<const Report> report_;  // of this node
-    std::set<NodeId> silent_;
+    std::set<NodeId> silent_, refused_;
     std::set<GroupId> diverged_, faulty_;
     bool is_sought_ = false;
     base::ThreadPool asking_{{"grape-journal", 1, 1024}};

@@ -33,8 +33,7 @@ base::Status Locator::start(std::string own_address) {
         while (closing_.wait(kRoundMs)) {
             static_cast<void>(base::catch_nomem([this] {
                 const std::shared_ptr<const View> view = hooks_.view();
-                if (view->catalogue->format < 5 || !view->peers.contains(view->self))
-                    return base::Status();
+                if (!view->peers.contains(view->self)) return base::Status();
                 check_named(*view);
                 if (!view->reaches_majority(kMetadataGroup)) search(*view);
                 return base::Status();

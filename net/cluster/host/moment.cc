@@ -146,12 +146,12 @@ Status Host::Moment::keep_one_moment() {
     return Status::make_busy("the shards have changed while their writes were paused; try again");
 }
 
-// Replicas catch up first, which keeps the pause short. Nodes of older versions cannot pause.
+// Replicas catch up first, which keeps the pause short.
 Status Host::Moment::copy() {
     GRAPE_TRY(choose_sources());
-    if (directories_.size() > 1 && catalogue_.format >= 2) GRAPE_TRY(keep_one_moment());
-    // A frozen shard stays the same while its halves get writes.
-    if (directories_.size() > 1 && catalogue_.format >= 5) {
+    if (directories_.size() > 1) {
+        GRAPE_TRY(keep_one_moment());
+        // A frozen shard stays the same while its halves get writes.
         GRAPE_ASSIGN(const auto latest, host_.latest_catalogue(kCatchUpMs));
         for (const auto& [group, directory] : directories_) {
             const Shard* shard = latest->find_shard(group);

@@ -72,7 +72,7 @@ struct AskToKeep {
     std::vector<GroupId> groups;
 };
 
-// Reply: whether the bytes of the AskForPart have this checksum. It needs the format 5.
+// Reply: whether the bytes of the AskForPart have this checksum.
 struct AskIfSame {
     AskForPart part;
     uint64_t checksum = 0;
@@ -89,7 +89,7 @@ using Question = std::variant<AskIdentity, AskToJoin, AskForCopy, AskForPart, As
 
 template <typename Reply>
 std::string encode_answer(const base::Result<Reply>& reply) {
-    return encode(std::pair(reply.status(), reply.ok() ? *reply : Reply()), 0);
+    return encode(std::pair(reply.status(), reply.ok() ? *reply : Reply()));
 }
 
 template <typename Reply>

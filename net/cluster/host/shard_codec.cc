@@ -1,7 +1,6 @@
 #include "net/cluster/host/shard_codec.h"
 
 #include "net/cluster/codec.h"
-#include "net/cluster/commands.h"
 #include "net/cluster/host/zero_vectors.h"
 #include "net/cluster/ownership.h"
 
@@ -26,73 +25,11 @@ GRAPE_ENUM_FORM(request::VectorIndex, automatic, partitions);
 GRAPE_ENUM_FORM(request::WithPayload::Kind, none, exclude);
 GRAPE_ENUM_FORM(request::WithVectors::Kind, none, some);
 GRAPE_ENUM_FORM(storage::Placement, cached, cold);
+GRAPE_ENUM_FORM(vector::Datatype, f32, i8);
+GRAPE_ENUM_FORM(vector::Distance, cosine, hamming);
 GRAPE_ENUM_FORM(vector::VectorKind, dense, sparse);
 
 #undef GRAPE_ENUM_FORM
-
-#define GRAPE_SIZE_IN_FORMAT_0(Type, size) \
-    template <>                            \
-    inline constexpr size_t grape::net::cluster::kSizeInFormat0<grape::Type> = size
-
-GRAPE_SIZE_IN_FORMAT_0(index::text::TextOptions, 9);
-GRAPE_SIZE_IN_FORMAT_0(index::text::TextOptions::Kind, 4);
-GRAPE_SIZE_IN_FORMAT_0(payload::Number, 2);
-GRAPE_SIZE_IN_FORMAT_0(query::MatchScalar, 3);
-GRAPE_SIZE_IN_FORMAT_0(reply::CollectionInfo, 16);
-GRAPE_SIZE_IN_FORMAT_0(reply::CollectionInfo::GraphInfo, 4);
-GRAPE_SIZE_IN_FORMAT_0(reply::DatabaseInfoReply, 26);
-GRAPE_SIZE_IN_FORMAT_0(reply::ExplainReply, 6);
-GRAPE_SIZE_IN_FORMAT_0(request::CollectionConfig, 11);
-GRAPE_SIZE_IN_FORMAT_0(request::FieldSchema, 12);
-GRAPE_SIZE_IN_FORMAT_0(request::Prefetch, 8);
-GRAPE_SIZE_IN_FORMAT_0(request::Request, 6);
-GRAPE_SIZE_IN_FORMAT_0(request::RequestBody, 42);
-GRAPE_SIZE_IN_FORMAT_0(request::SearchParams, 5);
-GRAPE_SIZE_IN_FORMAT_0(request::SparseVectorParams, 4);
-GRAPE_SIZE_IN_FORMAT_0(request::UpdateCollection, 11);
-
-#undef GRAPE_SIZE_IN_FORMAT_0
-
-template <>
-inline constexpr size_t grape::net::cluster::kSizeInFormat4<grape::request::PointInput> = 4;
-template <>
-inline constexpr size_t grape::net::cluster::kSizeInFormat4<grape::request::SparseData> = 3;
-template <>
-inline constexpr size_t
-    grape::net::cluster::kSizeInFormat4<grape::reply::CollectionInfo::GraphInfo> = 7;
-
-#define GRAPE_READABLE_IN_FORMAT_4(Type, size) \
-    template <>                                \
-    inline constexpr size_t grape::net::cluster::kReadableInFormat4<grape::Type> = size
-
-GRAPE_READABLE_IN_FORMAT_4(query::MatchPattern, 0);
-GRAPE_READABLE_IN_FORMAT_4(query::MatchText, 2);
-GRAPE_READABLE_IN_FORMAT_4(request::QueryPoints, 12);
-GRAPE_READABLE_IN_FORMAT_4(request::Question, 0);
-GRAPE_READABLE_IN_FORMAT_4(request::TextRanking, 3);
-
-#undef GRAPE_READABLE_IN_FORMAT_4
-
-template <>
-struct grape::net::cluster::Form<grape::vector::Datatype> {
-    static constexpr auto first = vector::Datatype::f32, last = vector::Datatype::i8;
-
-    static void write(Writer& out, vector::Datatype type) {
-        out.is_unreadable |= out.format < 4 && vector::is_packed(type);
-        out.is_unreadable |= out.format < 5 && type == vector::Datatype::i8;
-        out.put(static_cast<uint64_t>(type));
-    }
-};
-
-template <>
-struct grape::net::cluster::Form<grape::vector::Distance> {
-    static constexpr auto first = vector::Distance::cosine, last = vector::Distance::hamming;
-
-    static void write(Writer& out, vector::Distance distance) {
-        out.is_unreadable |= out.format < 5 && distance == vector::Distance::hamming;
-        out.put(static_cast<uint64_t>(distance));
-    }
-};
 
 template <>
 struct grape::net::cluster::Form<float> {
@@ -115,7 +52,7 @@ struct grape::net::cluster::Form<grape::query::Range> {
         for (const auto& bound : {range.lt, range.gt, range.lte, range.gte}) {
             if (!bound) {
                 out.put(kNone);
-            } else if (payload::exact(*bound).rest == 0 || out.format == 0) {
+            } else if (payload::exact(*bound).rest == 0) {
                 out.put_all(kReal, payload::rounded(*bound));
             } else {
                 out.put_all(kNumber, *bound);
@@ -204,28 +141,10 @@ struct grape::net::cluster::Form<grape::reply::ReplyMemory> {
 
 namespace grape::net::cluster::host {
 
-namespace {
-
-// Restores the defaults of version 0.3, which apply until the upgrade is finished.
-void use_old_defaults(request::RequestBody& body) {
-    auto* index = std::get_if<request::CreateFieldIndex>(&body);
-    if (index != nullptr && std::exchange(index->schema.keeps_token_version, std::nullopt))
-        index->schema.text.version.reset();
-}
-
-}  // namespace
-
-raft::Data encode_request(const request::Request& request, uint64_t format) {
-    Writer out(format);
-    if (format == 0) {
-        request::Request old = request;
-        use_old_defaults(old.body);
-        out.put(old);
-    } else {
-        if (needs_zero_vector_mark(request)) out.bytes += kZeroVectorMark;
-        out.put(request);
-    }
-    if (out.has_dropped || out.is_unreadable) return nullptr;
+raft::Data encode_request(const request::Request& request) {
+    Writer out;
+    if (needs_zero_vector_mark(request)) out.bytes += kZeroVectorMark;
+    out.put(request);
     return std::make_shared<const std::string>(std::move(out.bytes));
 }
 
@@ -240,11 +159,8 @@ base::Status check_command(std::string_view bytes) {
     return base::Status::make_invalid("request: cannot be stored in the log of a shard");
 }
 
-raft::Data encode_reply(const ShardReply& reply, uint64_t format) {
-    Writer out(format);
-    out.put(reply);
-    if (out.is_unreadable) return encode_reply({needs_upgrade()}, format);
-    return std::make_shared<const std::string>(std::move(out.bytes));
+raft::Data encode_reply(const ShardReply& reply) {
+    return std::make_shared<const std::string>(encode(reply));
 }
 
 ShardReply decode_reply(std::string_view bytes) {

@@ -26,14 +26,12 @@ struct ShardReply {
 // begins with it.
 inline constexpr char kCheckMark = '\0';
 
-// Returns null if the format lacks something that the request needs.
-raft::Data encode_request(const request::Request& request, uint64_t format = kFormat);
+raft::Data encode_request(const request::Request& request);
 base::Result<request::Request> decode_request(std::string_view bytes);
 // Must succeed before a write is appended to a log: an entry that the replicas cannot store or
 // decode would stop all of them, also after a restart.
 base::Status check_command(std::string_view bytes);
-// Leaves out the members that the format lacks.
-raft::Data encode_reply(const ShardReply& reply, uint64_t format);
+raft::Data encode_reply(const ShardReply& reply);
 ShardReply decode_reply(std::string_view bytes);
 
 }  // namespace grape::net::cluster::host

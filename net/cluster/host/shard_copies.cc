@@ -272,7 +272,6 @@ Result<uint64_t> Shards::download(link::Conversation& source, const AskForCopy& 
                                   const base::Path& directory,
                                   const std::function<Status(size_t bytes)>& on_part) {
     GRAPE_TRY(check_disk());
-    if (format_ < 5) base::remove_tree(directory);
     const auto step = [&](size_t new_bytes, size_t bytes) {
         GRAPE_TRY(check_disk());
         if (on_part) GRAPE_TRY(on_part(bytes));

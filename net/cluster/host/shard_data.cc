@@ -146,12 +146,11 @@ Status ShardData::open() {
     options.propose_index = [this](const request::CreateFieldIndex& index) {
         const std::shared_ptr<const Open> open = current();
         if (open == nullptr) return;
-        const bool is_limited = node_.format() >= 4;
         node_.propose(encode_request({.body = index,
                                       .write = {},
                                       .splits = open->ownership.splits,
-                                      .room_bytes = is_limited ? room_bytes_in(directory_) : 0,
-                                      .counts_indexes = is_limited}));
+                                      .room_bytes = room_bytes_in(directory_),
+                                      .counts_indexes = true}));
     };
     trimmed_.reset();
     GRAPE_ASSIGN(std::shared_ptr<engine::Database> database, open_database(options));
@@ -257,9 +256,9 @@ Result<raft::Data> ShardData::run(const raft::Entry& entry) {
     if (!reply.ok() && !is_refusal(reply.status().code())) return reply.status();
     GRAPE_ASSIGN(const uint64_t commit, database->last_commit());
     if (commit == applied_) GRAPE_TRY(database->commit_nothing());
-    if (!reply.ok()) return encode_reply({reply.status()}, node_.format());
+    if (!reply.ok()) return encode_reply({reply.status()});
     if (request::kind_of(request.body) != request::Kind::points) GRAPE_TRY(publish(database));
-    return encode_reply({{}, std::move(reply->body)}, node_.format());
+    return encode_reply({{}, std::move(reply->body)});
 }
 
 Result<reply::Reply> ShardData::write(std::string_view command, const request::Request& request) {
@@ -393,11 +392,10 @@ raft::Data ShardData::read(std::string_view bytes, const std::atomic<bool>* canc
                                                 ? read(*request, is_check, cancelled, budget_us)
                                                 : ShardReply{request.status()};
     if (!reply) return nullptr;
-    const raft::Data result = encode_reply(*reply, node_.format());
+    const raft::Data result = encode_reply(*reply);
     if (result->size() <= link::kDataBytesMax) return result;
     return encode_reply({Status::make_limit("the reply of a shard is too large (maximum ",
-                                            link::kDataBytesMax, " bytes)")},
-                        node_.format());
+                                            link::kDataBytesMax, " bytes)")});
 }
 
 std::optional<ShardReply> ShardData::read(const request::Request& request, bool is_check,

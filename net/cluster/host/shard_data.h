@@ -40,7 +40,6 @@ struct Surroundings {
     base::Logger logger;
     std::string key;
     uint64_t shards = 1;  // of the collection or shard key; indexes begin at a part of their size
-    std::function<uint64_t()> format;
     std::function<void(raft::Data)> propose;  // a write for the log of this shard
     std::function<void(GroupId child)> fork;  // must copy the data as it is now
     MemoryShares* memory = nullptr;

@@ -50,7 +50,7 @@ void Shards::run_reads(const std::vector<Read>& reads) {
             submit_reads({each});
         } else {
             answers.push_back(
-                end_read(each, result.ok() ? *result : encode_reply({result.status()}, format_)));
+                end_read(each, result.ok() ? *result : encode_reply({result.status()})));
         }
     }
     answer_(std::move(answers));

@@ -108,7 +108,6 @@ Status Shards::stop() {
 }
 
 void Shards::follow(std::shared_ptr<const Catalogue> catalogue, NodeId self) {
-    format_ = catalogue->format;
     const auto is_here = [self](const auto& each) {
         return each.first != kMetadataGroup && each.second.data_on(self) != 0;
     };
@@ -136,7 +135,6 @@ Surroundings Shards::surroundings_of(ReplicaId replica) {
     Surroundings out = {options_.logger,
                         options_.key,
                         1,
-                        [this] { return format_.load(); },
                         [](const raft::Data&) {},
                         [this, replica](GroupId child) { fork(replica, child); },
                         &memory_};

@@ -164,7 +164,7 @@ class Shards {
     const std::function<void(std::vector<Answered>)> answer_;
     MemoryShares memory_{options_.memory_bytes_max};
     std::atomic<bool> is_stopping_ = false;
-    std::atomic<uint64_t> scratches_ = 0, fetch_mark_ = 0, format_ = 0, impatient_until_ms_ = 0;
+    std::atomic<uint64_t> scratches_ = 0, fetch_mark_ = 0, impatient_until_ms_ = 0;
     mutable std::atomic<uint64_t> background_failures_ = 0;
     mutable base::Mutex mutex_;
     std::map<ReplicaId, LanePointer> lanes_ GRAPE_GUARDED_BY(mutex_);

@@ -18,9 +18,10 @@ class TableWriter {
         const auto messages = write_all(frame.messages);
         const auto question = write(frame.question);
         const std::optional<Hello>& in = frame.hello;
-        const auto hello = in ? peer::CreateHelloDirect(out_, in->cluster_id, in->from, in->to,
-                                                        in->address.c_str())
-                              : 0;
+        const auto hello =
+            in ? peer::CreateHelloDirect(out_, in->cluster_id, in->from, in->to,
+                                         in->address ? in->address->c_str() : nullptr)
+               : 0;
         peer::FinishFrameBuffer(out_, peer::CreateFrame(out_, hello, messages, question));
         return {reinterpret_cast<const char*>(out_.GetBufferPointer()), out_.GetSize()};
     }
@@ -243,9 +244,10 @@ base::Result<Frame> decode_frame(const std::string& bytes) {
     const peer::Frame& in = *peer::GetFrame(bytes.data());
     TableReader reader(bytes.size());
     Frame out = {.question = reader.read(in.question())};
-    if (const peer::Hello* hello = in.hello())
-        out.hello = {hello->cluster_id(), hello->from(), hello->to(),
-                     flatbuffers::GetString(hello->address())};
+    if (const peer::Hello* hello = in.hello()) {
+        out.hello = {hello->cluster_id(), hello->from(), hello->to(), std::nullopt};
+        if (hello->address() != nullptr) out.hello->address = hello->address()->str();
+    }
     for (uint32_t i = 0; in.messages() != nullptr && i < in.messages()->size(); ++i) {
         reader.add(*in.messages()->Get(i), out.messages);
     }

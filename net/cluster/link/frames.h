@@ -15,7 +15,7 @@ inline constexpr size_t kDataBytesMax = 512u << 20;
 struct Hello {
     uint64_t cluster_id = 0;
     NodeId from = 0, to = 0;
-    std::string address = {};  // of the sender; empty from version 0.4 and earlier
+    std::optional<std::string> address = "";  // of the sender; versions 0.3 and 0.4 send none
 };
 
 struct Frame {

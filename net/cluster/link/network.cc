@@ -17,6 +17,14 @@ namespace {
 constexpr uint64_t kRedialMs = 100;
 constexpr size_t kSmallMessageBytes = 64u << 10;
 
+// Returns the first frame of a connection for messages. Its message has no effect, but versions 0.3
+// and 0.4 do not know the level. So they close the connection before they get entries that they
+// would misread.
+Frame first_frame(Hello hello) {
+    const Attempt nothing = {.group = kMetadataGroup, .call = 1, .level = Level::cancelled};
+    return {.hello = std::move(hello), .messages = {nothing}};
+}
+
 }  // namespace
 
 struct Conversation::Replies {
@@ -59,9 +67,10 @@ class Network::Inlet : public std::enable_shared_from_this<Inlet> {
         if (frame.question != nullptr) return answer(std::move(frame.question));
         if (const std::optional<Hello>& hello = frame.hello) {
             const NodeId self = network_.self_;
-            if (hello->cluster_id != network_.cluster_id_ && !hello->address.empty()) {
+            const std::string address = hello->address.value_or("");
+            if (hello->cluster_id != network_.cluster_id_ && !address.empty()) {
                 const base::MutexLock lock(network_.mutex_);
-                network_.seeker_ = hello->address;
+                network_.seeker_ = address;
                 network_.sought_ms_ = monotonic_ms();
             }
             // A node with a new directory may have the address of an old one.
@@ -69,9 +78,14 @@ class Network::Inlet : public std::enable_shared_from_this<Inlet> {
                 hello->cluster_id != network_.cluster_id_) {
                 return false;
             }
-            from_ = hello->from;
             const base::MutexLock lock(network_.mutex_);
-            if (!hello->address.empty()) network_.named_[from_] = hello->address;
+            if (!hello->address) {
+                network_.refused_.insert(hello->from);
+                return false;
+            }
+            from_ = hello->from;
+            network_.refused_.erase(from_);
+            if (!address.empty()) network_.named_[from_] = address;
         }
         if (from_ != 0) network_.options_.receive(from_, std::move(frame.messages));
         return from_ != 0;
@@ -145,6 +159,11 @@ std::map<NodeId, std::string> Network::named_addresses() const {
     return named_;
 }
 
+std::set<NodeId> Network::refused_nodes() const {
+    const base::MutexLock lock(mutex_);
+    return refused_;
+}
+
 Status Network::connect(const std::string& address, std::shared_ptr<Channel> channel,
                         Channel::Receiver receiver) {
     GRAPE_ASSIGN(const int socket, transport::dial(address));
@@ -168,7 +187,7 @@ void Network::send(NodeId to, const std::string& address, Message message) {
         (outlet.channel->is_closed() && monotonic_ms() >= outlet.dialled_ms + kRedialMs)) {
         const auto channel = std::make_shared<Channel>();
         outlet = {channel, monotonic_ms(), address};
-        channel->send(Frame{.hello = Hello{cluster_id_, self_, to, address_}});
+        channel->send(first_frame({cluster_id_, self_, to, address_}));
         const Status dials = run_on(dialling_, [this, address, channel] {
             if (!connect(address, channel, [](Frame) { return false; }).ok()) channel->close();
         });

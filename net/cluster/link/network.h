@@ -5,6 +5,7 @@
 #pragma once
 
 #include <atomic>
+#include <set>
 
 #include "core/base/clock.h"
 #include "core/base/thread_pool.h"
@@ -63,6 +64,8 @@ class Network {
     std::string recent_seeker() const;
     // Returns the last address that each member has named as its own.
     std::map<NodeId, std::string> named_addresses() const;
+    // Returns the members whose last connection was refused, because they run version 0.3 or 0.4.
+    std::set<NodeId> refused_nodes() const;
     // The message is lost if the node cannot be reached.
     void send(NodeId to, const std::string& address, Message message);
     // Closes the connections to nodes that are no longer in the catalogue. For the sending thread.
@@ -87,6 +90,7 @@ class Network {
     mutable base::Mutex mutex_;
     std::string seeker_ GRAPE_GUARDED_BY(mutex_);
     std::map<NodeId, std::string> named_ GRAPE_GUARDED_BY(mutex_);
+    std::set<NodeId> refused_ GRAPE_GUARDED_BY(mutex_);
     std::atomic<uint64_t> sought_ms_ = 0;
     transport::Tls tls_;
     transport::Limits limits_;

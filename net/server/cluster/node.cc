@@ -225,7 +225,6 @@ class ClusterNode final : public call::Cluster {
         if (found == vectors.end()) return request::Bm25Texts();
         request::Bm25Texts texts = request::bm25_texts_of(*found, info.points_count != 0);
         if (found->model != request::kBm25Version2) {
-            texts.has_first_tokens |= catalogue->format == 0;
         } else if (name.ok() && !texts.takes_options) {
             known_texts_[key] = {texts, now_us + kRenewAfterUs};
         }

@@ -270,9 +270,8 @@ TEST(EncodeReply, returns_a_query_plan_as_json) {
     ASSERT_NE(sent.get(), nullptr);
     const auto* reply = sent.get()->body_as_ExplainReply();
     ASSERT_NE(reply, nullptr);
-    EXPECT_EQ(reply->plan()->str(),
-              R"({"points":5,"matches_min":1,"matches_max":2,)"
-              R"("reads_payloads":true,"search":"scan","conditions":[]})");
+    EXPECT_EQ(reply->plan()->str(), R"({"points":5,"matches_min":1,"matches_max":2,)"
+                                    R"("reads_payloads":true,"search":"scan","conditions":[]})");
 }
 
 TEST(EncodeReply, counts_the_payloads_read_for_filters) {

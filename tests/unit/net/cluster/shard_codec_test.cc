@@ -39,20 +39,5 @@ TEST(ShardCodec, reads_bounds_exactly) {
     EXPECT_TRUE(read.lt == range.lt && read.gt == range.gt && !read.lte && read.gte == range.gte);
 }
 
-TEST(ShardCodec, leaves_out_what_the_format_4_lacks) {
-    request::Request old = {request::UpsertPoints{"c", {{}, {}}}, {}};
-    std::vector<request::PointInput>& plain = std::get<request::UpsertPoints>(old.body).points;
-    plain[0].id = payload::PointId::number(1);
-    plain[1].id = payload::PointId::number(2);
-    plain[1].vectors = {{"", request::SparseData{}}};
-    request::Request marked = old;
-    std::vector<request::PointInput>& points = std::get<request::UpsertPoints>(marked.body).points;
-    points[0].lacks_vector = true;
-    std::get<request::SparseData>(points[1].vectors[0].data).options =
-        std::make_shared<const std::string>("{}");
-    EXPECT_EQ(*encode_request(marked, 4), *encode_request(old));
-    EXPECT_NE(*encode_request(marked, 5), *encode_request(old));
-}
-
 }  // namespace
 }  // namespace grape::net::cluster::host
