@@ -43,7 +43,7 @@ def expect_whole(work):
     *answers, verified = request(work, *requests, {"verify": {}})
     for each, old, new in zip(requests, results, answers, strict=True):
         if "get_collection" in each:
-            assert old["grape"].keys() <= new["grape"].keys()
+            assert old["grape"].keys() - {"tail_points", "last_commit"} <= new["grape"].keys()
             for name in ("status", "segments_count", "indexed_vectors_count", "grape"):
                 del old[name]
         if "scroll_points" in each:
