@@ -7,7 +7,7 @@ foreach folder : ['base', 'payload', 'vector', 'index', 'query', 'where', 'reque
 endforeach
 
 core_units = {
-  'base': {'sources': base_sources + payload_sources + where_sources, 'needs': [xxhash_dep, rapidjson_dep],
+  'base': {'sources': base_sources + payload_sources + where_sources, 'needs': [xxhash_dep, yyjson_dep],
     'args': hot_args},
   'graph': {'sources': graph_sources, 'args': hot_args},
   'lists': {'sources': list_sources, 'args': hot_args},

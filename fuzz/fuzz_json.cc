@@ -1,10 +1,10 @@
 // Parses arbitrary bytes as JSON. Valid JSON must survive a round trip through JsonWriter, and
-// split_json() and encode_payload_text() must agree with parse_json().
+// split_json(), encode_payload_text() and reading in small pieces must agree with parse_json().
 #include <map>
 #include <string>
 #include <string_view>
 
-#include "core/base/json.h"
+#include "core/base/json_outline.h"
 #include "core/payload/payload.h"
 #include "fuzz/target.h"
 
@@ -49,7 +49,13 @@ GRAPE_FUZZ_TARGET(json)(const uint8_t* data, size_t size) {
     const std::string_view text(reinterpret_cast<const char*>(data), size);
     const auto value = grape::base::parse_json(text);
     const auto parts = grape::base::split_json(text);
-    fuzz_check(parts.ok() || !value.ok());
+    fuzz_check(parts.ok() == value.ok());
+    for (const size_t piece_bytes : {size_t{1}, 1 + size % 17, 1 + size / 2}) {
+        const auto pieces =
+            grape::base::parse_json(text, {.limit = {}, .piece_bytes = piece_bytes});
+        fuzz_check(pieces.ok() == value.ok());
+        fuzz_check(!value.ok() || written(*pieces) == written(*value));
+    }
     const auto payload = grape::payload::encode_payload_text(text, "payload");
     if (!value.ok()) {
         fuzz_check(!payload.ok());

@@ -1,5 +1,5 @@
 // JSON: a strict parser (RFC 8259, UTF-8) that returns a tree of JsonValue, a splitter that builds
-// no tree, and a writer that appends to a string. They use RapidJSON internally.
+// no tree, and a writer that appends to a string. The first two use yyjson.
 //
 // An integer that fits int64_t has the kind `integer`, a larger one that fits uint64_t is an
 // `unsigned_integer`, and any other number is a `real`. If a key appears twice in an object, the
@@ -137,8 +137,8 @@ struct JsonParts {
 };
 
 // Splits a JSON text into its direct children without building a tree, for callers that pass the
-// values on. Rejects what parse_json() rejects, except for some numbers that are too large for a
-// double. The result points into `text`, which must outlive it.
+// values on. Rejects what parse_json() rejects. The result points into `text`, which must outlive
+// it.
 Result<JsonParts> split_json(std::string_view text);
 
 // Appends compact JSON in UTF-8 and inserts the commas. Numbers have the shortest form that reads

@@ -1,160 +1,124 @@
-// RapidJSON's reader with Grape's settings, and the base class of its event handlers. Only
-// core/base/json*.cc and payload_text.cc include this header.
+// read_json(): parses a JSON text with yyjson, and passes its values to a handler in their order.
+// Only core/base/json*.cc and payload_text.cc include this header.
 //
-// RapidJSON checks its own logic with assert(). These checks are disabled here, because a library
-// must not abort the application's process. Invalid input is reported by RapidJSON's parse codes
-// and, for lone low surrogates and text after a NUL, by checks in this file.
-// The iterative reader is used, so that deeply nested input cannot overflow the stack.
-// Real numbers are parsed again by std::from_chars, because RapidJSON 1.1.0 reads 0.0e-183 as
-// 2e-202, even with its flag for full precision.
-// Not thread-safe: a handler belongs to one call of read_json().
+// yyjson builds a tree of all that it gets, so it gets a large text in pieces, which end at commas.
+// Each piece is made a complete JSON text: brackets open the containers that earlier pieces have
+// begun, and close those that later pieces continue, and a filler stands on the far side of each
+// comma. So yyjson checks every byte, and the handler never sees what was added.
+// Thread-safe: pure functions.
 #pragma once
 
-#include <charconv>
-#include <cmath>
-#include <cstring>
+#include <yyjson.h>
+
+#include <memory>
 #include <string_view>
-#include <vector>
 
+#include "core/base/json_outline.h"
 #include "core/base/limits.h"
-#include "core/base/real.h"
-#include "core/base/status.h"
-#include "core/base/utf8.h"
-
-#define RAPIDJSON_ASSERT(x) static_cast<void>(0)
-
-// RapidJSON 1.1.0 adds an offset to a null pointer before its first allocation. Without this
-// attribute, UndefinedBehaviorSanitizer would report that.
-#ifdef __clang__
-#pragma clang attribute push(__attribute__((no_sanitize("pointer-overflow"))), apply_to = function)
-#endif
-#include <rapidjson/memorystream.h>
-#include <rapidjson/reader.h>
-#ifdef __clang__
-#pragma clang attribute pop
-#endif
 
 namespace grape::base {
-struct StackOnVector {};  // selects the stack below
-}  // namespace grape::base
 
-// Replaces RapidJSON's own stack, which adds to a null pointer (undefined behaviour) and writes to
-// one if malloc fails. This one has only the functions that the reader uses, and throws
-// std::bad_alloc.
-template <>
-class rapidjson::internal::Stack<grape::base::StackOnVector> {
+class JsonPiece {
   public:
-    Stack(grape::base::StackOnVector*, size_t) {}
+    // Parses the text between two cuts, of which null means the text's beginning or end. Throws
+    // std::bad_alloc.
+    static Result<JsonPiece> parse(std::string_view text, const JsonOutline::Cut* from,
+                                   const JsonOutline::Cut* to);
 
-    void Clear() { size_ = 0; }
-    template <typename T>
-    T* Push(size_t count = 1) {
-        const size_t bytes = sizeof(T) * count;
-        if (memory_.size() - size_ < bytes) grow(bytes);
-        size_ += bytes;
-        return reinterpret_cast<T*>(memory_.data() + size_ - bytes);
-    }
-    template <typename T>
-    T* Pop(size_t count) {
-        size_ -= sizeof(T) * count;
-        return reinterpret_cast<T*>(memory_.data() + size_);
-    }
-    template <typename T>
-    T* Top() {
-        return reinterpret_cast<T*>(memory_.data() + size_ - sizeof(T));
+    // Returns false if the piece is nested too deeply.
+    template <typename Handler>
+    bool send_to(Handler& handler) const {
+        return send(yyjson_doc_get_root(document_.get()), {0, begun_, unfinished_}, handler);
     }
 
   private:
-    // Push() runs for each character, and is only inlined without this.
-    [[gnu::noinline]] void grow(size_t bytes) { memory_.resize(2 * memory_.size() + bytes + 256); }
+    struct Level {
+        size_t depth = 0;
+        // The levels of containers that an earlier piece has begun: this value, its first child,
+        // and so on.
+        size_t begun = 0;
+        // The levels that a later piece finishes: this value, its last child, and so on.
+        size_t unfinished = 0;
+    };
+    struct Free {
+        void operator()(yyjson_doc* document) const { yyjson_doc_free(document); }
+    };
 
-    std::vector<char> memory_;
-    size_t size_ = 0;
-};
-
-namespace grape::base {
-
-std::string_view describe(rapidjson::ParseErrorCode code);
-
-// Base class of the event handlers: limits the depth and checks strings and real numbers. A handler
-// function that returns false stops the reader.
-class JsonHandler {
-  public:
-    explicit JsonHandler(const rapidjson::MemoryStream& stream) : stream_(stream) {}
-
-    bool RawNumber(const char*, rapidjson::SizeType, bool) { return false; }
-    bool too_deep() const { return too_deep_; }
-    bool too_big() const { return too_big_; }
-
-  protected:
-    bool enter() {
-        too_deep_ = depth_ == limits::json_depth_max;
-        ++depth_;
-        return !too_deep_;
-    }
-    void leave() { --depth_; }
-    // Returns whether a string is valid UTF-8. RapidJSON has already checked everything except
-    // escaped lone low surrogates (\udc00): it converts them to three invalid bytes, the first of
-    // which is 0xED.
-    static bool is_sound(const char* text, size_t size) {
-        return std::memchr(text, 0xED, size) == nullptr || is_utf8({text, size});
+    static std::string_view text_of(yyjson_val* value) {
+        return {unsafe_yyjson_get_str(value), unsafe_yyjson_get_len(value)};
     }
 
-    // Parses the number that ends at the stream's position again, because `rough`, RapidJSON's
-    // result, can be inexact. Returns false if the number is too large for a double. A number that
-    // is too small becomes zero.
-    bool read_real(double rough, double* value) const {
-        const char* begin = stream_.src_;
-        while (begin != stream_.begin_ && is_number_part(begin[-1])) --begin;
-        const auto read = base::read_real(begin, stream_.src_, *value);
-        if (read.ec == std::errc()) return true;
-        *value = std::signbit(rough) ? -0.0 : 0.0;  // out of range: too small or too large
-        return std::abs(rough) < 1;
-    }
-    static bool is_number_part(char c) {
-        return (c >= '0' && c <= '9') || c == '.' || c == '-' || c == '+' || c == 'e' || c == 'E';
-    }
-
-    const rapidjson::MemoryStream& stream_;
-    size_t depth_ = 0;
-    bool too_deep_ = false;
-    bool too_big_ = false;  // a number is too large for a double
-};
-
-// RapidJSON's check of UTF-8 is too large to be inlined, and most characters are ASCII.
-struct MostlyAscii : rapidjson::UTF8<> {
-    template <typename Input, typename Output>
-    static bool Validate(Input& in, Output& out) {
-        if (static_cast<unsigned char>(in.Peek()) >= 0x80) return UTF8::Validate(in, out);
-        out.Put(in.Take());
+    template <typename Handler>
+    [[gnu::always_inline]] static bool send(yyjson_val* value, Level level, Handler& handler) {
+        if (unsafe_yyjson_is_real(value)) {
+            handler.real(unsafe_yyjson_get_real(value));
+        } else if (unsafe_yyjson_is_ctn(value)) {
+            return send_container(value, level, handler);
+        } else if (unsafe_yyjson_is_str(value)) {
+            handler.string(text_of(value));
+        } else if (unsafe_yyjson_is_uint(value)) {
+            handler.unsigned_integer(unsafe_yyjson_get_uint(value));
+        } else if (unsafe_yyjson_is_sint(value)) {
+            handler.integer(unsafe_yyjson_get_sint(value));
+        } else if (unsafe_yyjson_is_bool(value)) {
+            handler.boolean(unsafe_yyjson_get_bool(value));
+        } else {
+            handler.null();
+        }
         return true;
     }
+
+    template <typename Handler>
+    static bool send_container(yyjson_val* container, Level level, Handler& handler) {
+        if (level.depth == limits::json_depth_max) return false;
+        const bool is_object = unsafe_yyjson_is_obj(container);
+        const JsonKind kind = is_object ? JsonKind::object : JsonKind::array;
+        const size_t count = unsafe_yyjson_get_len(container);
+        if (level.begun == 0) handler.open(kind, count);
+        yyjson_val* child = unsafe_yyjson_get_first(container);
+        for (size_t i = 0; i < count; ++i, child = unsafe_yyjson_get_next(child)) {
+            const bool is_begun = i == 0 && level.begun > 0;
+            const bool is_unfinished = i + 1 == count && level.unfinished > 0;
+            const bool is_filler =
+                (is_begun && level.begun == 1) || (is_unfinished && level.unfinished == 1);
+            if (is_object) {
+                if (!is_begun && !is_filler) handler.name(text_of(child));
+                child = unsafe_yyjson_get_next(child);
+            }
+            const Level below{level.depth + 1, is_begun ? level.begun - 1 : 0,
+                              is_unfinished ? level.unfinished - 1 : 0};
+            if (!is_filler && !send(child, below, handler)) return false;
+        }
+        if (level.unfinished == 0) handler.close(kind);
+        return true;
+    }
+
+    std::unique_ptr<yyjson_doc, Free> document_;
+    size_t begun_ = 0;
+    size_t unfinished_ = 0;
 };
 
-// Parses all of `text`. `stream` must be at its start, and `handler` must use `stream`.
+// Returns the first syntax error in the part of the text that the outline covers, or else its
+// refusal. A missing quote can make the outline see containers that do not exist.
+Status explain_refusal(std::string_view text, const JsonOutline& outline);
+
+// The handler has null(), boolean(), integer(), unsigned_integer(), real(), string(), name(),
+// open(kind, children) and close(kind). `children` is exact only if the text is one piece. After an
+// error, the handler may have seen a part of the text.
 template <typename Handler>
-Status read_json(std::string_view text, rapidjson::MemoryStream& stream, Handler& handler) {
-    constexpr unsigned kFlags =
-        rapidjson::kParseValidateEncodingFlag | rapidjson::kParseIterativeFlag;
-    rapidjson::GenericReader<MostlyAscii, MostlyAscii, StackOnVector> reader;
-    const rapidjson::ParseResult parsed = reader.template Parse<kFlags>(stream, handler);
-    if (handler.too_deep()) {
-        return Status::make_limit("JSON: byte ", parsed.Offset(), ": nested too deeply (maximum ",
-                                  limits::json_depth_max, " levels)")
-            .because(base::Reason::invalid_json);
+Status read_json(std::string_view text, const JsonOptions& options, Handler& handler) {
+    JsonOutline outline;
+    if (text.size() > options.piece_bytes) outline = outline_json(text, options);
+    if (!outline.refusal.ok()) return explain_refusal(text, outline);
+    const JsonOutline::Cut* from = nullptr;
+    for (size_t i = 0; i <= outline.cuts.size(); ++i) {
+        const JsonOutline::Cut* const to = i < outline.cuts.size() ? &outline.cuts[i] : nullptr;
+        GRAPE_ASSIGN(const JsonPiece piece, JsonPiece::parse(text, from, to));
+        // Only the outline knows where a text is too deep, and a short text has none yet.
+        if (!piece.send_to(handler)) return outline_json(text, options).refusal;
+        from = to;
     }
-    if (parsed.IsError()) {
-        const auto code = handler.too_big() ? rapidjson::kParseErrorNumberTooBig : parsed.Code();
-        return Status::make_invalid("JSON: byte ", parsed.Offset(), ": ", describe(code))
-            .because(base::Reason::invalid_json);
-    }
-    // RapidJSON's stream returns NUL at its end, so the reader also stops at a NUL in the text.
-    if (stream.Tell() != text.size()) {
-        return Status::make_invalid("JSON: byte ", stream.Tell(),
-                                    ": unexpected text after the value")
-            .because(base::Reason::invalid_json);
-    }
-    return Status();
+    return {};
 }
 
 }  // namespace grape::base

@@ -7,7 +7,7 @@ if host_machine.cpu_family() == 'x86_64'
 endif
 
 base_sources = files(
-  'bytes.cc', 'cat.cc', 'check.cc', 'checksum.cc', 'clock.cc', 'datetime.cc', 'file.cc', 'json.cc', 'json_parse.cc',
-  'json_split.cc', 'json_write.cc', 'path.cc', 'radix.cc', 'random.cc', 'real.cc', 'status.cc', 'thread.cc',
-  'thread_pool.cc', 'utf8.cc',
+  'bytes.cc', 'cat.cc', 'check.cc', 'checksum.cc', 'clock.cc', 'datetime.cc', 'file.cc', 'json.cc',
+  'json_outline.cc', 'json_parse.cc', 'json_reader.cc', 'json_split.cc', 'json_write.cc', 'path.cc', 'radix.cc',
+  'random.cc', 'real.cc', 'status.cc', 'thread.cc', 'thread_pool.cc', 'utf8.cc',
 )

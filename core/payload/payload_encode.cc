@@ -4,6 +4,7 @@
 #include "core/base/limits.h"
 #include "core/payload/payload.h"
 #include "core/payload/payload_append.h"
+#include "core/payload/payload_limit.h"
 
 namespace grape::payload {
 
@@ -93,11 +94,6 @@ bool may_fit(const base::JsonValue& value, size_t& left) {
                        });
 }
 
-base::Status too_large(std::string_view field) {
-    return base::Status::make_limit(field, ": too large (maximum ", base::limits::payload_bytes_max,
-                                    " bytes in binary form)");
-}
-
 }  // namespace
 
 std::string_view empty_payload() {
@@ -121,9 +117,9 @@ base::Result<std::string> encode_payload(const base::JsonValue& object, std::str
                                         ")");
     }
     size_t left = base::limits::payload_bytes_max;
-    if (!may_fit(object, left)) return too_large(field);
+    if (!may_fit(object, left)) return payload_too_large(field);
     std::string out = encode_payload_value(object);
-    if (out.size() > base::limits::payload_bytes_max) return too_large(field);
+    if (out.size() > base::limits::payload_bytes_max) return payload_too_large(field);
     return out;
 }
 

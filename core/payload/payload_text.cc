@@ -2,16 +2,16 @@
 // Encoded values are pushed on a stack. When an array or object ends, its values are taken from the
 // top of the stack and replaced by the encoded array or object.
 //
-// Each level of nesting copies its contents again, so encoding stops as soon as the payload is too
-// deep or too large. encode_payload_text() then starts again with a tree, as encode_payload() does.
-// That returns the exact error, or succeeds if a later member with the same key replaces the one
-// that was too large.
+// Each level of nesting copies its contents again, so a text of several pieces is encoded from a
+// tree.
 #include <algorithm>
+#include <array>
 #include <vector>
 
 #include "core/base/json_reader.h"
 #include "core/payload/payload.h"
 #include "core/payload/payload_append.h"
+#include "core/payload/payload_limit.h"
 
 namespace grape::payload {
 namespace {
@@ -54,64 +54,42 @@ class TextStack {
     std::vector<size_t> starts_;
 };
 
-// Handles RapidJSON's events and encodes the values.
-class Encoder : public base::JsonHandler {
+// Encodes the values that read_json() finds in a text of one piece.
+class Encoder {
   public:
-    explicit Encoder(const rapidjson::MemoryStream& stream) : base::JsonHandler(stream) {
-        container_.reserve(kTextBytes);
+    Encoder() { container_.reserve(kTextBytes); }
+
+    void null() { append_tag(values_.push(), kTagNull); }
+    void boolean(bool value) { append_tag(values_.push(), value ? kTagTrue : kTagFalse); }
+    void integer(int64_t value) { append_integer(values_.push(), value); }
+    void unsigned_integer(uint64_t value) { append_unsigned(values_.push(), value); }
+    void real(double value) { append_real(values_.push(), value); }
+    void string(std::string_view text) { append_text(values_.push(), text); }
+    void name(std::string_view text) { keys_.push().append(text); }
+    void open(base::JsonKind, size_t children) {
+        children_[depth_++] = children;
+        is_too_deep_ |= depth_ > base::limits::payload_depth_max;
+    }
+    void close(base::JsonKind kind) {
+        const size_t count = children_[--depth_];
+        kind == base::JsonKind::object ? end_object(count) : end_array(count);
     }
 
-    bool Null() { return append_tag(values_.push(), kTagNull), true; }
-    bool Bool(bool value) { return append_tag(values_.push(), value ? kTagTrue : kTagFalse), true; }
-    bool Int(int value) { return Int64(value); }
-    bool Uint(unsigned value) { return Int64(value); }
-    bool Int64(int64_t value) { return append_integer(values_.push(), value), true; }
-    bool Uint64(uint64_t value) { return append_unsigned(values_.push(), value), true; }
-    bool Double(double rough) {
-        double value = 0;
-        too_big_ = !read_real(rough, &value);
-        if (!too_big_) append_real(values_.push(), value);
-        return !too_big_;
-    }
-    bool String(const char* text, rapidjson::SizeType size, bool) {
-        gave_up_ = size > base::limits::payload_bytes_max;
-        if (gave_up_ || !is_sound(text, size)) return false;
-        append_text(values_.push(), {text, size});
-        return true;
-    }
-    bool Key(const char* text, rapidjson::SizeType size, bool) {
-        gave_up_ = keys_.bytes() + values_.bytes() > base::limits::payload_bytes_max;
-        if (gave_up_ || !is_sound(text, size)) return false;
-        keys_.push().append(text, size);
-        return true;
-    }
-    bool StartObject() { return open(); }
-    bool StartArray() { return open(); }
-    bool EndObject(rapidjson::SizeType count);
-    bool EndArray(rapidjson::SizeType count);
-
-    // Returns whether encoding stopped because the payload exceeded a limit.
-    bool gave_up() const { return gave_up_; }
-    std::string_view value() const { return values_.piece(0); }
+    bool is_too_deep() const { return is_too_deep_; }
+    PayloadView value() const { return PayloadView(values_.piece(0)); }
 
   private:
-    bool open() {
-        if (!enter()) return false;
-        gave_up_ = depth_ > base::limits::payload_depth_max;
-        return !gave_up_;
-    }
-    // Replaces the values from `first` on with the container that has ended.
-    bool close(size_t first) {
-        values_.replace(first, container_);
-        gave_up_ = container_.size() > base::limits::payload_bytes_max;
-        return !gave_up_;
-    }
+    // These replace the last `count` values with their container.
+    void end_object(size_t count);
+    void end_array(size_t count);
     void sort_members(size_t first_key);
 
     TextStack values_, keys_;
     std::string container_;       // the container that is being encoded
     std::vector<size_t> member_;  // its members, sorted by key
-    bool gave_up_ = false;
+    std::array<size_t, base::limits::json_depth_max> children_;  // of the open containers
+    size_t depth_ = 0;
+    bool is_too_deep_ = false;
 };
 
 // Sorts the members by key. If a key appears twice, the last one wins.
@@ -128,8 +106,7 @@ void Encoder::sort_members(size_t first_key) {
     member_.erase(member_.begin(), begin.base());
 }
 
-bool Encoder::EndObject(rapidjson::SizeType count) {
-    leave();
+void Encoder::end_object(size_t count) {
     const size_t first_value = values_.count() - count, first_key = keys_.count() - count;
     sort_members(first_key);
     size_t keys_size = 0, values_size = 0;
@@ -150,11 +127,10 @@ bool Encoder::EndObject(rapidjson::SizeType count) {
         for (const size_t member : member_) container_.append(stack->piece(first + member));
     }
     keys_.drop(first_key);
-    return close(first_value);
+    values_.replace(first_value, container_);
 }
 
-bool Encoder::EndArray(rapidjson::SizeType count) {
-    leave();
+void Encoder::end_array(size_t count) {
     const size_t first = values_.count() - count;
     const size_t size = values_.bytes() - values_.start(first);
     const uint8_t bits = offset_bits(std::max<size_t>(count, size));
@@ -165,25 +141,28 @@ bool Encoder::EndArray(rapidjson::SizeType count) {
         append_offset(container_, end += values_.piece(i).size(), bits);
     }
     for (size_t i = first; i < values_.count(); ++i) container_.append(values_.piece(i));
-    return close(first);
+    values_.replace(first, container_);
 }
 
 }  // namespace
 
 base::Result<std::string> encode_payload_text(std::string_view json, std::string_view field) {
-    rapidjson::MemoryStream stream(json.data(), json.size());
-    Encoder encoder(stream);
-    const base::Status read = base::read_json(json, stream, encoder);
-    if (encoder.gave_up()) {
-        const base::Result<base::JsonValue> tree = base::parse_json(json);
-        return tree.ok() ? encode_payload(*tree, field) : tree.status().within(field);
+    // A byte of JSON becomes fewer than 8 bytes of a payload.
+    static_assert(8 * base::kJsonPieceBytes <= base::limits::payload_bytes_max);
+    if (json.size() <= base::kJsonPieceBytes) {
+        Encoder encoder;
+        const base::Status read = base::read_json(json, {}, encoder);
+        if (!read.ok()) return read.within(field);
+        if (!encoder.is_too_deep() && encoder.value().kind() == base::JsonKind::object)
+            return std::string(encoder.value().encoded());
     }
-    if (!read.ok()) return read.within(field);
-    const PayloadView value(encoder.value());
-    if (value.kind() == base::JsonKind::object) return std::string(value.encoded());
-    return base::Status::make_invalid(field, ": expected an object, got ",
-                                      base::name_of(value.kind()))
-        .because(base::Reason::wrong_type);
+    const auto limit = [field](std::span<const base::JsonContainer> path) {
+        return may_fit_payload(path.back()) ? base::Status() : payload_too_large(field);
+    };
+    const base::Result<base::JsonValue> tree = base::parse_json(json, {.limit = limit});
+    if (tree.ok()) return encode_payload(*tree, field);
+    const bool is_syntax = tree.status().reason() == base::Reason::invalid_json;
+    return is_syntax ? tree.status().within(field) : tree.status();
 }
 
 }  // namespace grape::payload

@@ -14,7 +14,8 @@ libraries = {
     'condition': 'LZ4_VERSION_NUMBER >= 10903'},
   # Older versions compute other checksums.
   'xxhash': {'header': 'xxhash.h', 'package': 'libxxhash', 'condition': 'XXH_VERSION_NUMBER >= 800'},
-  'rapidjson': {'header': 'rapidjson/rapidjson.h', 'package': 'RapidJSON'},
+  'yyjson': {'header': 'yyjson.h', 'package': 'yyjson', 'library': 'yyjson', 'is_static': true,
+    'condition': 'YYJSON_VERSION_HEX >= 0x000A00'},
   'utf8proc': {'header': 'utf8proc.h', 'package': 'libutf8proc', 'library': 'utf8proc', 'is_static': true},
 }
 if has_stemmers
@@ -56,6 +57,9 @@ if has_stemmers
     cpp.has_function('estonian_UTF_8_stem', dependencies: stemmer))}
 endif
 
+# Systems often have only a shared yyjson, which libgrape.so would then need.
+prefers_wrap += {'yyjson': true}
+
 # The system's archives are optimised for speed, and are linked whole.
 if is_edge
   prefers_wrap += {'lz4': true, 'snowball': true}
@@ -75,19 +79,18 @@ foreach name, library : libraries
   endif
 endforeach
 
-# LevelDB prefers its wrap; storage/env/leveldb_mutex.h explains why.
+# LevelDB comes from its wrap unless an option asks for another build; storage/env/leveldb_mutex.h explains why.
 leveldb_dirs = []
 if get_option('leveldb_dir') != ''
   leveldb_dirs = [meson.project_source_root() / get_option('leveldb_dir')]
-  if get_option('leveldb') == 'wrap'
-    error('-Dleveldb=wrap and -Dleveldb_dir exclude each other')
-  elif not import('fs').is_file(leveldb_dirs[0] / 'libleveldb.a')
+  if not import('fs').is_file(leveldb_dirs[0] / 'libleveldb.a')
     error('leveldb_dir: there is no libleveldb.a in', leveldb_dirs[0])
   endif
 endif
-has_leveldb_port = false
-if get_option('leveldb') == 'wrap' or (get_option('leveldb') == 'auto' and leveldb_dirs == [] and 'leveldb' not in barred)
-  has_leveldb_port = subproject('grape-leveldb', required: get_option('leveldb') == 'wrap').found()
+has_leveldb_port = get_option('leveldb') == 'wrap' and leveldb_dirs == []
+if has_leveldb_port and ('leveldb' in barred or not subproject('grape-leveldb', required: false).found())
+  error('Grape needs LevelDB from the wrap grape-leveldb, because other builds can hang when memory runs out.',
+    'packaging/dependencies/README.md explains how to build without a network.')
 endif
 
 found = {}
@@ -151,8 +154,8 @@ foreach name, library : libraries
 endforeach
 
 if not has_leveldb_port
-  warning('Grape is built with an unchanged LevelDB instead of its wrap. If memory runs out inside LevelDB, other',
-    'calls on that database can wait forever.')
+  warning('Grape is built with an unchanged LevelDB, as requested. If memory runs out inside LevelDB, other calls on',
+    'that database can wait forever.')
 endif
 
 absent = dependency('', required: false)
@@ -163,7 +166,7 @@ leveldb_dep = declare_dependency(dependencies: [found['leveldb'], system_threads
 dl_dep = dependency('dl', required: false)
 lz4_dep = found['lz4']
 xxhash_dep = found['xxhash']
-rapidjson_dep = found['rapidjson']
+yyjson_dep = found['yyjson']
 flatbuffers_dep = found['flatbuffers']
 utf8proc_dep = found['utf8proc']
 snowball_dep = found.get('snowball', absent)

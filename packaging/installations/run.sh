@@ -191,7 +191,7 @@ meson_from_package() {
 check_empty() {
     local found
     found=$(type -P meson ninja flatc pkg-config ||:; find /usr/include /usr/local/{include,lib} -maxdepth 1 |
-        grep -E 'grape|leveldb|snappy|xxhash|rapidjson|flatbuffers|utf8proc|stemmer' ||:)
+        grep -E 'grape|leveldb|snappy|xxhash|yyjson|flatbuffers|utf8proc|stemmer' ||:)
     [ -z "$found" ] || { echo "the system must not have these: $found" >&2 && exit 1; }
 }
 

@@ -36,7 +36,7 @@ configure() {
     local name=$1 compiler=$2
     shift 2
     local folder="$BUILD/$name" wanted="$compiler $WERROR $*"
-    need_wraps leveldb snowball utf8proc raft
+    need_wraps leveldb snowball utf8proc yyjson raft
     if [ -f "$folder/build.ninja" ] && [ "$(head -n 1 "$folder/.dev-options" 2>/dev/null)" = "$wanted" ]; then
         return
     fi

@@ -4,7 +4,7 @@
 # has alternatives and versions, in the form of `apt-get satisfy`.
 
 BUILD_PACKAGES=(g++ ccache meson ninja-build pkg-config python3 ca-certificates
-    libsnappy-dev liblz4-dev libxxhash-dev rapidjson-dev
+    libsnappy-dev liblz4-dev libxxhash-dev
     libutf8proc-dev libstemmer-dev libsleef-dev
     libflatbuffers-dev flatbuffers-compiler libcli11-dev zlib1g-dev libsqlite3-dev)
 SERVER_PACKAGES=("${BUILD_PACKAGES[@]}" libuv1-dev libnghttp2-dev "libboost-dev (>= 1.81) | libboost1.81-dev" libssl-dev

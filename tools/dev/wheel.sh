@@ -13,7 +13,7 @@ need_wheel_tools() {
 verb_wheel() {
     need_wheel_tools
     need_packages "${SERVER_PACKAGES[@]}"
-    need_wraps leveldb snowball utf8proc raft
+    need_wraps leveldb snowball utf8proc yyjson raft
     local tools=$WHEEL_TOOLS out="$BUILD/wheel" built
     rm -rf "$out"
     say "compiling the wheel, which takes some minutes"

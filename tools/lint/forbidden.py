@@ -56,7 +56,9 @@ RULES = [
          ("core/base/system/process_*", "storage/env/*"), "tests must control the time: use core/base/clock.h"),
     Rule(call("sleep|usleep|nanosleep") + r"|\bsleep_(for|until)\b", LIBRARY, ("storage/env/*",),
          "wait for a Condition instead (core/base/mutex.h)"),
-    Rule(r"\bthrow\b(?!\s*;)", LIBRARY, (), "the library must not throw exceptions: return Status or Result"),
+    # yyjson allocates with malloc, so its caller turns a failure into std::bad_alloc.
+    Rule(r"\bthrow\b(?!\s*;)", LIBRARY, ("core/base/json_reader.cc",),
+         "the library must not throw exceptions: return Status or Result"),
     Rule(r"\b(dynamic_cast|typeid)\b", LIBRARY, (), "runtime type information is not allowed: use an enum or a variant"),
     Rule(call("strcpy|strcat|sprintf|vsprintf|gets|strtok|alloca"), CODE, (),
          "does not check sizes: use std::string, cat() or std::span"),

@@ -10,37 +10,8 @@
 #include "tools/grape/support/text.h"
 
 namespace grape::cli::input {
-namespace {
-
-// Splits an object near whose beginning is a vector {"float32": BASE64}. Its digits are most of the
-// text, and the parser would check them one by one.
-std::optional<base::JsonParts> split_around_digits(std::string_view text) {
-    constexpr std::string_view kStart = R"({"float32":")";
-    const size_t found = text.substr(0, 100).find(kStart);
-    if (found == text.npos) return std::nullopt;
-    const size_t begin = found + kStart.size(), end = text.find('"', begin);
-    if (end == text.npos) return std::nullopt;
-    int is_special = 0;
-    for (const char each : text.substr(begin, end - begin))
-        is_special |= int{static_cast<signed char>(each) < ' '} | int{each == '\\'};
-    if (is_special != 0) return std::nullopt;
-    const std::string rest = support::cat(text.substr(0, begin), text.substr(end));
-    base::Result<base::JsonParts> read = base::split_json(rest);
-    if (!read.ok() || read->value.kind != base::JsonKind::object) return std::nullopt;
-    const auto restore = [&](std::string_view& part) {
-        const auto place = [&](size_t at) { return at < begin ? at : at + end - begin; };
-        const auto first = static_cast<size_t>(part.data() - rest.data());
-        part = text.substr(place(first), place(first + part.size()) - place(first));
-    };
-    restore(read->value.text);
-    for (auto& part : read->parts) restore(part.value.text);
-    return std::move(read).value();
-}
-
-}  // namespace
 
 base::JsonParts ObjectReader::object(std::string_view text) const {
-    if (std::optional<base::JsonParts> parts = split_around_digits(text)) return *std::move(parts);
     base::Result<base::JsonParts> read = base::split_json(text);
     if (!read.ok()) {
         const auto has = [text](std::string_view part) { return text.find(part) != text.npos; };

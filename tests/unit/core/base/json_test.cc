@@ -8,6 +8,7 @@
 #include <cmath>
 #include <random>
 
+#include "core/base/json_outline.h"
 #include "core/base/limits.h"
 #include "core/base/utf8.h"
 
@@ -59,11 +60,28 @@ TEST(Json, numbers_too_small_are_zero_and_numbers_too_big_are_refused) {
     for (const std::string_view text :
          {"1e309", "-1e309", "1.7976931348623159e308", "1e99999999999"}) {
         EXPECT_EQ(parse_json(text).status().code(), Code::invalid) << text;
-        EXPECT_NE(parse_json(text).status().message().find("too large for a double"),
-                  std::string::npos)
-            << text;
+        EXPECT_NE(parse_json(text).status().message().find("infinity"), std::string::npos) << text;
     }
     EXPECT_EQ(parse_json(std::string(400, '9')).status().code(), Code::invalid);
+}
+
+// An exponent and a count of digits can overflow an integer together.
+TEST(Json, reads_numbers_with_extreme_exponents) {
+    for (const std::string_view exponent :
+         {"400", "2147483639", "2147483647", "2147483648", "4294967296", "999999999999999999",
+          "9223372036854775807", "18446744073709551616", "00000000000000000000000000400"}) {
+        for (const size_t zeros : {0u, 9u, 19u, 40u}) {
+            const std::string none(zeros, '0');
+            EXPECT_EQ(rewrite(cat("[0.", none, "1e-", exponent, "]")), "[0.0]") << exponent;
+            EXPECT_EQ(rewrite(cat("-1", none, "e-", exponent)), "-0.0") << exponent;
+            EXPECT_EQ(rewrite(cat("[0.0", none, "e", exponent, ",0e-", exponent, "]")),
+                      "[0.0,0.0]");
+            EXPECT_EQ(parse_json(cat("0.", none, "1e", exponent)).status().code(), Code::invalid);
+        }
+    }
+    EXPECT_EQ(rewrite("[0e042,-0E-042,0.000e+42]"), "[0.0,-0.0,0.0]");
+    EXPECT_EQ(rewrite(cat("0.", std::string(100'000, '0'), "25e100001")), "2.5");
+    EXPECT_EQ(rewrite(cat("25", std::string(100'000, '0'), "e-100001")), "2.5");
 }
 
 TEST(Json, writes_numbers_that_are_not_finite_as_null) {
@@ -148,9 +166,10 @@ TEST(Json, refuses_text_behind_a_nul) {
 }
 
 TEST(Json, says_where_the_text_is_wrong) {
-    EXPECT_EQ(parse_json("[1,2 3]").status().message(), "JSON: byte 5: expected ',' or ']'");
+    EXPECT_EQ(parse_json("[1,2 3]").status().message(),
+              "JSON: byte 5: unexpected character, expected a comma or a closing bracket");
     EXPECT_EQ(parse_json("[1]x").status().message(),
-              "JSON: byte 3: unexpected text after the value");
+              "JSON: byte 3: unexpected content after document");
 }
 
 TEST(Json, limits_the_depth) {
@@ -230,8 +249,9 @@ TEST(Json, splits_a_text_into_what_stands_in_it) {
 }
 
 TEST(Json, splits_only_what_is_json) {
-    EXPECT_EQ(split("[1,2 3]"), "JSON: byte 5: expected ',' or ']'");
-    EXPECT_EQ(split("{\"a\":1}x"), "JSON: byte 7: unexpected text after the value");
+    EXPECT_EQ(split("[1,2 3]"),
+              "JSON: byte 5: unexpected character, expected a comma or a closing bracket");
+    EXPECT_EQ(split("{\"a\":1}x"), "JSON: byte 7: unexpected content after document");
     EXPECT_EQ(split("[\"\\udc00\"]"), parse_json("[\"\\udc00\"]").status().message());
     EXPECT_EQ(split_json(nested(limits::json_depth_max + 1)).status().code(), Code::limit);
     EXPECT_TRUE(split_json(nested(limits::json_depth_max)).ok());
@@ -330,36 +350,71 @@ TEST(Json, survives_damaged_text) {
     }
 }
 
-// The reals at the start of an array have a reader of their own, which `null` in front turns off.
-TEST(Json, arrays_of_reals_are_read_like_other_arrays) {
-    constexpr std::string_view kParts[] = {
-        "0.5",   "-1.25", "0.0", "-0.0",  "12.5e-3", "1.5E+2", "0.30000001192092896",
-        "7",     ",",     ",",   ",",     ",",       ", ",     " ",
-        "\n",    "\t",    "-",   ".",     "0",       "e",      "e999",
-        "e-999", "]",     "[",   "[0.5]", "\"a\"",   "inf",    "nan"};
+std::string random_json(std::mt19937& random, int depth) {
+    constexpr std::string_view kScalars[] = {"0",       "-1.25e3",    "null",    "true",
+                                             R"("")",   "17",         R"(",]")", R"("\\\"{")",
+                                             R"("\\")", R"("\u00e9")"};
+    constexpr std::string_view kNames[] = {R"("")", R"("a")", R"("b,")", R"("\"[")"};
+    const auto space = [&random] { return random() % 8 == 0 ? " \n" : ""; };
+    const auto kind = depth == 0 ? 0 : random() % 8;
+    if (kind < 3) return std::string(kScalars[random() % std::size(kScalars)]);
+    const bool is_object = kind < 5, has_numbers = kind == 7;
+    std::string out = cat(is_object ? "{" : "[", space());
+    for (size_t i = 0, count = random() % (has_numbers ? 60 : 5); i < count; ++i) {
+        if (i > 0) out += cat(",", space());
+        if (is_object) out += cat(kNames[random() % std::size(kNames)], space(), ":");
+        out += has_numbers ? cat(random() % 1000) : random_json(random, depth - 1);
+        out += space();
+    }
+    return out + (is_object ? "}" : "]");
+}
+
+TEST(Json, pieces_give_the_tree_or_the_error_of_the_whole_text) {
     std::mt19937 random(7);
     int valid = 0;
-    for (int round = 0; round < 200'000; ++round) {
-        std::string rest;
-        for (size_t part = 0, parts = 1 + random() % 7; part < parts; ++part) {
-            const bool is_regular = random() % 4 != 0;
-            rest += kParts[!is_regular     ? random() % std::size(kParts)
-                           : part % 2 == 0 ? random() % 8
-                                           : 8];
+    for (int round = 0; round < 20'000; ++round) {
+        std::string text = random_json(random, 4);
+        for (auto faults = random() % 3; faults > 0; --faults) {
+            constexpr std::string_view kMarks[] = {"",  ",", ":",  "[",  "]",
+                                                   "{", "}", "\"", "\\", "0"};
+            text.replace(random() % (text.size() + 1), random() % 2,
+                         kMarks[random() % std::size(kMarks)]);
         }
-        if (round % 16 != 0) rest += ']';
-        const Result<JsonValue> slow = parse_json("[null," + rest),
-                                fast = parse_json("[     " + rest);
-        if (fast.ok() && fast->items().empty()) continue;
-        ASSERT_EQ(fast.ok(), slow.ok()) << rest;
-        if (fast.ok()) {
-            ASSERT_EQ(rewrite("[" + rest).substr(1), rewrite("[null," + rest).substr(6)) << rest;
-            ++valid;
-        } else if (rest.find_first_not_of(" \n\t") != rest.find(']')) {
-            ASSERT_EQ(fast.status().message(), slow.status().message()) << rest;
-        }
+        const size_t piece_bytes = 1 + random() % (round % 2 == 0 ? 8 : 300);
+        const Result<JsonValue> tree = parse_json(text, {.limit = {}, .piece_bytes = piece_bytes});
+        std::string got;
+        if (tree.ok()) JsonWriter(got).value(*tree);
+        ASSERT_EQ(tree.ok() ? got : tree.status().to_string(), rewrite(text))
+            << piece_bytes << ' ' << text;
+        check_split_as_parsed(text);
+        valid += int{tree.ok()};
     }
-    EXPECT_GT(valid, 20'000);
+    EXPECT_GT(valid, 5'000);
+}
+
+TEST(Json, asks_its_limit_about_each_large_container) {
+    std::string asked;
+    const auto note = [&asked](std::span<const JsonContainer> path) {
+        const JsonContainer& last = path.back();
+        asked += cat(last.name, " in ", path.size() - 1, ": ", last.children, " ", last.values, " ",
+                     last.string_bytes, "\n");
+        return Status();
+    };
+    std::string text = R"({"a": [[], {"bc": "def"}, [ ]], "list": [0)";
+    for (int i = 1; i < 100; ++i) text += cat(",", i);
+    EXPECT_TRUE(parse_json(text + "]}", {.limit = note, .piece_bytes = 15}).ok());
+    EXPECT_EQ(asked, "a in 1: 3 4 5\nlist in 1: 100 100 0\n in 0: 2 106 10\n");
+}
+
+TEST(Json, reports_a_syntax_error_before_a_limit) {
+    const auto refuse = [](std::span<const JsonContainer>) { return Status::make_limit("long"); };
+    const auto error = [&refuse](std::string_view text) {
+        return parse_json(text, {.limit = refuse, .piece_bytes = 4}).status().message();
+    };
+    EXPECT_EQ(error("[[1,2,3,4,5],6]"), "long");
+    EXPECT_EQ(error("[[1,2,3,4,5"), "long");
+    EXPECT_EQ(error("[[1,2 3,4,5],6]").substr(0, 13), "JSON: byte 6:");
+    EXPECT_EQ(error("[[1,2,3,4,x],6]").substr(0, 14), "JSON: byte 10:");
 }
 
 }  // namespace

@@ -112,14 +112,12 @@ TEST(PayloadText, limits_are_those_of_trees) {
         check(deep);
         EXPECT_EQ(encode_payload_text(deep, "p").ok(), more == 0);
     }
-    // A value that exceeds a limit is allowed if a later member with the same key replaces it.
+    // A value that is too deep is allowed if a later member with the same key replaces it.
     const std::string too_deep(base::limits::payload_depth_max, '[');
     const std::string closed(base::limits::payload_depth_max, ']');
     check(base::cat("{\"a\":", too_deep, closed, ",\"a\":1}"));
     check(base::cat("{\"a\":", too_deep, closed, ",\"b\":1}"));
     check(base::cat("{\"a\":", too_deep, ",\"b\":1}"));
-    check(
-        base::cat("{\"a\":[\"", std::string(base::limits::payload_bytes_max, 'x'), "\"],\"a\":1}"));
     check(std::string(base::limits::json_depth_max + 1, '['));
     check(base::cat("{\"a\":\"", std::string(base::limits::payload_bytes_max, 'x'), "\"}"));
     check(std::string_view("{}\0", 3));

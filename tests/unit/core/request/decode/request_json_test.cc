@@ -75,7 +75,7 @@ TEST(RequestJson, cuts_long_names_in_messages_between_characters) {
 }
 
 TEST(RequestJson, reports_bad_json_with_its_place) {
-    EXPECT_EQ(error_of(R"({"flush":{})"), "GRAPE_E_INVALID: JSON: byte 11: expected ',' or '}'");
+    EXPECT_EQ(error_of(R"({"flush":{})"), "GRAPE_E_INVALID: JSON: byte 11: unexpected end of data");
     EXPECT_EQ(error_of(base::cat(R"({"flush":)", std::string(100, '['))).substr(0, 20),
               "GRAPE_E_LIMIT: JSON:");
 }
