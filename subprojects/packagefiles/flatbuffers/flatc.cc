@@ -2,10 +2,13 @@
 // --binary and --json.
 #include <flatbuffers/flatc.h>
 
-#include <array>
 #include <cstdio>
 #include <cstdlib>
 #include <string>
+
+#include "idl_gen_binary.h"
+#include "idl_gen_cpp.h"
+#include "idl_gen_text.h"
 
 void flatbuffers::LogCompilerWarn(const std::string& warn) {
     std::fprintf(stderr, "flatc: warning: %s\n", warn.c_str());
@@ -16,29 +19,23 @@ void flatbuffers::LogCompilerError(const std::string& err) {
     std::exit(EXIT_FAILURE);
 }
 
+// The generator for C++ refers to this, for the option --grpc.
+bool flatbuffers::GenerateCppGRPC(const Parser&, const std::string&, const std::string&) {
+    return false;
+}
+
 int main(int count, const char** arguments) {
     using flatbuffers::FlatCompiler;
-    using flatbuffers::IDLOptions;
-    const auto generator = [](FlatCompiler::Generator::GenerateFn function,
-                              IDLOptions::Language language, const char* letter, const char* name) {
-        const bool is_schema_only = language == IDLOptions::kCpp;
-        const flatbuffers::FlatCOption option{letter, name, "", ""};
-        return FlatCompiler::Generator{function, name,    is_schema_only, nullptr, language,
-                                       option,   nullptr, nullptr,        nullptr};
-    };
-    const std::array<FlatCompiler::Generator, 3> generators = {
-        generator(flatbuffers::GenerateCPP, IDLOptions::kCpp, "c", "cpp"),
-        generator(flatbuffers::GenerateBinary, IDLOptions::kBinary, "b", "binary"),
-        generator(flatbuffers::GenerateTextFile, IDLOptions::kJson, "t", "json")};
-
     FlatCompiler::InitParams settings;
-    settings.generators = generators.data();
-    settings.num_generators = generators.size();
     settings.warn_fn = [](const FlatCompiler*, const std::string& text, bool) {
         flatbuffers::LogCompilerWarn(text);
     };
     settings.error_fn = [](const FlatCompiler*, const std::string& text, bool, bool) {
         flatbuffers::LogCompilerError(text);
     };
-    return FlatCompiler(settings).Compile(count, arguments);
+    FlatCompiler compiler(settings);
+    compiler.RegisterCodeGenerator({"c", "cpp", "", ""}, flatbuffers::NewCppCodeGenerator());
+    compiler.RegisterCodeGenerator({"b", "binary", "", ""}, flatbuffers::NewBinaryCodeGenerator());
+    compiler.RegisterCodeGenerator({"t", "json", "", ""}, flatbuffers::NewTextCodeGenerator());
+    return compiler.Compile(compiler.ParseFromCommandLineArguments(count, arguments));
 }

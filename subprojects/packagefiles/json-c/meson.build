@@ -1,6 +1,6 @@
-project('grape-json-c', version: '0.16', license: 'MIT')
+project('grape-json-c', version: '0.18', license: 'MIT')
 
-upstream = 'json-c-json-c-0.16-20220414'
+upstream = 'json-c-json-c-0.18-20240915'
 subdir('json-c')
 headers = include_directories('.', 'json-c', upstream, is_system: true)
 sources = []

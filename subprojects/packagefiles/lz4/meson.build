@@ -1,6 +1,6 @@
-project('grape-lz4', version: '1.9.4', license: 'BSD-2-Clause')
+project('grape-lz4', version: '1.10.0', license: 'BSD-2-Clause')
 
-upstream = 'lz4-1.9.4/lib'
+upstream = 'lz4-1.10.0/lib'
 # Its folder also has an old xxhash.h, which would hide the right one.
 configure_file(input: upstream / 'lz4.h', output: 'lz4.h', copy: true)
 headers = include_directories('.', is_system: true)

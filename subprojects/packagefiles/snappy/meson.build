@@ -1,9 +1,9 @@
-project('grape-snappy', version: '1.1.9', license: 'BSD-3-Clause')
+project('grape-snappy', version: '1.2.2', license: 'BSD-3-Clause')
 
-upstream = 'snappy-1.1.9'
+upstream = 'snappy-1.2.2'
 configure_file(input: upstream / 'snappy-stubs-public.h.in', output: 'snappy-stubs-public.h', format: 'cmake',
   configuration: {
-    'HAVE_SYS_UIO_H_01': 0, 'PROJECT_VERSION_MAJOR': 1, 'PROJECT_VERSION_MINOR': 1, 'PROJECT_VERSION_PATCH': 9,
+    'HAVE_SYS_UIO_H_01': 0, 'PROJECT_VERSION_MAJOR': 1, 'PROJECT_VERSION_MINOR': 2, 'PROJECT_VERSION_PATCH': 2,
   },
 )
 headers = include_directories('.', upstream, is_system: true)

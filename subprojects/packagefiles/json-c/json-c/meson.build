@@ -1,6 +1,7 @@
 # The generated headers. They are in this folder because programs include <json-c/json.h>.
-configure_file(input: '..' / upstream / 'json.h.cmakein', output: 'json.h', configuration: {'JSON_H_JSON_POINTER': ''})
-configure_file(output: 'json_config.h', configuration: {'JSON_C_HAVE_INTTYPES_H': 1})
+configure_file(input: '..' / upstream / 'json.h.cmakein', output: 'json.h',
+  configuration: {'JSON_H_JSON_PATCH': '', 'JSON_H_JSON_POINTER': ''})
+configure_file(output: 'json_config.h', configuration: {'JSON_C_HAVE_INTTYPES_H': 1, 'JSON_C_HAVE_STDINT_H': 1})
 
 config = {
   'SIZEOF_INT': '__SIZEOF_INT__', 'SIZEOF_INT64_T': 8, 'SIZEOF_LONG': '__SIZEOF_LONG__',
