@@ -114,20 +114,3 @@ need_pinned_linters() {
         has "$name" || (need_packages "$name" && has "$name") || not_installed "$name is not available"
     done
 }
-
-# For old versions of the server, which have no wrap of libraft. Debian 12 has a safe version only in its backports,
-# from which apt takes nothing unless it is asked to.
-need_system_libraft() {
-    local wanted="libraft-dev (>= 0.22.1~)" release mirror
-    (need_packages "$wanted") && return
-    release=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
-    if [[ $(apt-cache policy) != *"n=$release-backports"* ]]; then
-        mirror=$(apt-get indextargets --format '$(REPO_URI)' "Release: $release" 'Origin: Debian' | sed -n 1p)
-        [ -n "$mirror" ] || fail "this system offers no $wanted"
-        say "adding $release-backports to /etc/apt/sources.list.d/grape-backports.list"
-        echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $release-backports main" |
-            as_root tee /etc/apt/sources.list.d/grape-backports.list >/dev/null
-        as_root apt-get update -qq
-    fi
-    apt_install -t "$release-backports" "$wanted" || fail "apt-get could not install $wanted"
-}
