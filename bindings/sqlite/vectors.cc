@@ -43,7 +43,7 @@ double distance_of(Metric metric, std::string_view a, std::string_view b) {
         return std::sqrt(sum_of<T>(a, b, [](double x, double y) { return (x - y) * (x - y); }));
     const auto times = [](double x, double y) { return x * y; };
     const double lengths = std::sqrt(sum_of<T>(a, a, times) * sum_of<T>(b, b, times));
-    return lengths == 0 ? 1 : 1 - sum_of<T>(a, b, times) / lengths;
+    return lengths == 0 ? 1 : 1 - std::clamp(sum_of<T>(a, b, times) / lengths, -1.0, 1.0);
 }
 
 void read_array(std::string_view json, Vector& out) {

@@ -88,9 +88,9 @@ void score_packed(const void* query, const void* rows, size_t stride_bytes, size
     score_unpacked(query, rows, stride_bytes, count, dim, scores, type, distance);
 }
 
-// For floats, cosine is a dot product.
 template <Datatype type>
 ScoreBlock packed_kernel(Distance distance) {
+    if (distance == Distance::cosine) return score_packed<type, Distance::cosine>;
     if (distance == Distance::euclid) return score_packed<type, Distance::euclid>;
     if (distance == Distance::manhattan) return score_packed<type, Distance::manhattan>;
     return score_packed<type, Distance::dot>;

@@ -3,7 +3,8 @@
 //
 // For f32 and f16, every kernel sums in 32 virtual lanes (element i belongs to lane i mod 32) with
 // separate multiplications and additions (no FMA), then adds the lanes in halves: 16, 8, 4, 2, 1.
-// Cosine is a dot product, because vectors are normalised when they are stored. For u8 and i8, all
+// Cosine is a dot product, because vectors are normalised when they are stored. It is limited to
+// the range from -1 to 1, which rounding can exceed. For u8 and i8, all
 // sums are integers, and cosine divides the dot product by the square root of the product of both
 // squared lengths. Huge and tiny Euclidean distances are computed again with doubles.
 //

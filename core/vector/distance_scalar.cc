@@ -1,6 +1,7 @@
 // Portable kernels: the reference in the tests of all other targets, and the only kernels on CPUs
 // without a SIMD target. They share no code with the SIMD loops, so that one mistake cannot affect
 // both.
+#include <algorithm>
 #include <cmath>
 #include <cstring>
 
@@ -43,6 +44,9 @@ float difference(float a, float b) {
 }
 float as_is(float sum) {
     return sum;
+}
+float within_one(float sum) {
+    return std::clamp(sum, -1.0F, 1.0F);
 }
 float root(float sum) {
     return std::sqrt(sum);
@@ -148,9 +152,9 @@ float wide_euclid(const uint8_t* query, const uint8_t* row, size_t element_bytes
 }
 
 const KernelTable scalar_kernels = {
-    {score_floats<F32, product, as_is>, score_floats<F32, product, as_is>,
+    {score_floats<F32, product, within_one>, score_floats<F32, product, as_is>,
      score_floats<F32, square, root>, score_floats<F32, difference, as_is>},
-    {score_floats<F16, product, as_is>, score_floats<F16, product, as_is>,
+    {score_floats<F16, product, within_one>, score_floats<F16, product, as_is>,
      score_floats<F16, square, root>, score_floats<F16, difference, as_is>},
     {score_byte_cosine, score_bytes<byte_product, sum_as_is>, score_bytes<byte_square, sum_root>,
      score_bytes<byte_difference, sum_as_is>, score_hamming},

@@ -31,6 +31,9 @@ struct FloatDot {
     }
     static float finish(float sum) { return sum; }
 };
+struct FloatCosine : FloatDot {
+    static float finish(float sum) { return sum > 1.0F ? 1.0F : sum < -1.0F ? -1.0F : sum; }
+};
 struct FloatEuclid {
     template <class Simd>
     static typename Simd::Floats term(typename Simd::Floats a, typename Simd::Floats b) {

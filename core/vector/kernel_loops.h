@@ -22,13 +22,12 @@
 #include "core/vector/integer_loops.h"
 #include "core/vector/kernels.h"
 
-// The kernel table of one target. Cosine over f32 and f16 is the dot product, because stored
-// vectors are normalised.
+// The kernel table of one target. distance.h defines the scores.
 #define GRAPE_KERNEL_TABLE(Simd)                                                                   \
     {                                                                                              \
-        {score_floats<Simd, F32Row, FloatDot>, score_floats<Simd, F32Row, FloatDot>,               \
+        {score_floats<Simd, F32Row, FloatCosine>, score_floats<Simd, F32Row, FloatDot>,            \
          score_floats<Simd, F32Row, FloatEuclid>, score_floats<Simd, F32Row, FloatManhattan>},     \
-            {score_floats<Simd, F16Row, FloatDot>, score_floats<Simd, F16Row, FloatDot>,           \
+            {score_floats<Simd, F16Row, FloatCosine>, score_floats<Simd, F16Row, FloatDot>,        \
              score_floats<Simd, F16Row, FloatEuclid>, score_floats<Simd, F16Row, FloatManhattan>}, \
             {score_byte_cosine<Simd>, score_bytes<Simd, ByteDot>, score_bytes<Simd, ByteEuclid>,   \
              score_bytes<Simd, ByteManhattan>, score_hamming},                                     \
