@@ -106,6 +106,9 @@ class Store {
     // Deletes replaced files, and returns the numbers of those that remain because iterators still
     // use them. Files that are being written can be among them.
     virtual base::Result<std::vector<uint64_t>> unused_files() { return std::vector<uint64_t>(); }
+    // Replaces the files that describe the store. They also have keys that are deleted, such as the
+    // first and the last one of each former table.
+    virtual base::Status forget_deleted_keys() { return {}; }
     // Returns ok, or the failure that stopped all writes.
     virtual base::Status health() const = 0;
     // Call this before new data goes to other files. Fails if a batch that `adds_data` would, for

@@ -155,6 +155,7 @@ Status DatabaseImpl::erase_deleted(index::StopToken stop) {
         wait_for_readers(stop, [&] { return narrow(files, old_files(services_, last_log)); }));
     GRAPE_TRY(
         wait_for_readers(stop, [&] { return narrow(tables, services_.store->unused_files()); }));
+    GRAPE_TRY(services_.store->forget_deleted_keys());
     GRAPE_TRY(services_.blobs->sync_removals());
     GRAPE_ASSIGN(const std::vector<std::string> unnamed, services_.blobs->unnamed());
     if (unnamed.empty()) return {};

@@ -76,6 +76,7 @@ struct EnvContext {
     StoreRoot root;                 // as last written; manifest is 0 before that
     bool had_current = false;       // whether recovery found the file CURRENT
     bool skips_numbers = true;      // see file_numbers.h
+    bool forgets_keys = false;      // see file_numbers.h
     uint64_t first_number = 0;      // of the files that were created since the opening
     bool follows_shortage = false;  // recovery then deletes unfinished files
     uint64_t previous_log = 0;      // but not this one, of the previous opening

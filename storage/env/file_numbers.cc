@@ -23,10 +23,15 @@ uint32_t fragment_checksum(std::string_view bytes) {
 }
 
 // The record starts a block, so it needs only one fragment. LevelDB skips the zeros before it.
-void append_next_number(std::string& manifest, uint64_t number) {
-    constexpr char kWholeRecord = 1, kNextFileField = 3;
+void append_next_number(std::string& manifest, uint64_t number, bool forgets_keys) {
+    constexpr char kWholeRecord = 1, kNextFileField = 3, kCompactedField = 5;
+    constexpr char kLevels = 7, kEmptyKeyBytes = 8;
     std::string fragment = {kWholeRecord, kNextFileField};
     base::append_varint(fragment, number);
+    for (char level = 0; forgets_keys && level < kLevels; ++level) {
+        fragment += {kCompactedField, level, kEmptyKeyBytes};
+        fragment.append(size_t{kEmptyKeyBytes}, '\0');
+    }
     manifest.resize((manifest.size() / kRecordBlockBytes + 1) * kRecordBlockBytes);
     base::append_le(manifest, fragment_checksum(fragment));
     base::append_le(manifest, static_cast<uint16_t>(fragment.size() - 1));
@@ -46,7 +51,7 @@ base::Result<std::string> read_manifest_with_gap(EnvContext& context, const std:
         return base::Status::make_corrupt(context.directory, ": impossible file number ", used);
     GRAPE_ASSIGN(const uint64_t random, base::random_id());
     context.first_number = used + 1 + random % kNumberGapMax;
-    append_next_number(file.bytes, context.first_number);
+    append_next_number(file.bytes, context.first_number, context.forgets_keys);
     return std::move(file.bytes);
 }
 

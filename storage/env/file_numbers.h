@@ -12,7 +12,8 @@
 namespace grape::storage::env {
 
 // Returns the contents of a manifest, and after them a record that tells LevelDB the next number.
-// Sets `context.first_number`.
+// Sets `context.first_number`. With `context.forgets_keys`, that record also replaces the keys at
+// which the last compactions ended, so that LevelDB does not copy them to the next manifest.
 base::Result<std::string> read_manifest_with_gap(EnvContext& context, const std::string& name);
 
 }  // namespace grape::storage::env

@@ -33,6 +33,7 @@ class ForwardingStore : public Store {
         return inner_->compact(first, end, dead_percent);
     }
     base::Result<std::vector<uint64_t>> unused_files() override { return inner_->unused_files(); }
+    base::Status forget_deleted_keys() override { return inner_->forget_deleted_keys(); }
     base::Status health() const override { return inner_->health(); }
     base::Status prepare_for_data() override { return inner_->prepare_for_data(); }
     base::Status check_intact(std::string_view prefix) const override {

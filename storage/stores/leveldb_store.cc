@@ -31,6 +31,7 @@
 #include "core/base/mutex.h"
 #include "core/base/nomem.h"
 #include "core/base/system/strict_files.h"
+#include "storage/env/current_file.h"
 #include "storage/env/env_status.h"
 #include "storage/store_limits.h"
 #include "storage/stores/disk_reserve.h"
@@ -146,7 +147,8 @@ class LevelDbStore final : public Store {
     Result<std::optional<std::string>> compact(std::string_view first, std::string_view end,
                                                uint32_t dead_percent) override;
     Result<std::vector<uint64_t>> unused_files() override;
-    Status health() const override { return current()->context().latch.status(); }
+    Status forget_deleted_keys() override;
+    Status health() const override;
     Status prepare_for_data() override;
     Status check_intact(std::string_view prefix) const override {
         return check_not_lost(current()->env(), prefix, std::nullopt, prefix);
@@ -183,6 +185,8 @@ class LevelDbStore final : public Store {
     DiskReserve reserve_ GRAPE_GUARDED_BY(write_mutex_);
     mutable base::Mutex instance_mutex_;
     Instance instance_ GRAPE_GUARDED_BY(instance_mutex_);
+    // While forget_deleted_keys() replaces the instance, whose shortage is then no real one.
+    bool is_forgetting_ GRAPE_GUARDED_BY(instance_mutex_) = false;
 };
 
 // After a shortage, compactions wait for the first write, whose space they could take.
@@ -191,6 +195,10 @@ Result<uint64_t> LevelDbStore::open_instance(const StoreOptions& options, bool f
     const auto next = std::make_shared<LevelDbInstance>(options, faults_);
     next->context().openings = old != nullptr ? old->context().openings : std::make_shared<char>();
     next->context().follows_shortage = follows_shortage;
+    {
+        const base::MutexLock lock(instance_mutex_);
+        next->context().forgets_keys = is_forgetting_;
+    }
     next->env().background().set_held(follows_shortage);
     next->context().previous_log = old != nullptr ? old->context().logs.newest() : 0;
     // The store, writer() and this function refer to the old instance.
@@ -412,8 +420,9 @@ Status LevelDbStore::settle() {
         if (!write_to(*instance, &nothing, Sync::no).ok()) break;
         left -= kLook;
     }
-    GRAPE_TRY(instance->check_writable());
     const base::MutexLock lock(write_mutex_);
+    if (instance != current()) return {};  // opening the new one has emptied the logs
+    GRAPE_TRY(instance->check_writable());
     reserve_.fit(*instance);
     return {};
 }
@@ -466,7 +475,10 @@ Result<std::optional<std::string>> LevelDbStore::compact(std::string_view first,
                                                          std::string_view end,
                                                          uint32_t dead_percent) {
     constexpr int kRewritesMax = 16;
-    GRAPE_TRY(current()->check_writable());
+    {
+        const base::MutexLock lock(write_mutex_);  // waits for forget_deleted_keys()
+        GRAPE_TRY(current()->check_writable());
+    }
     GRAPE_ASSIGN(env::SliceSurvey slice, survey(first, end));
     if (slice.dead_bytes != 0 && slice.dead_bytes * 100 >= slice.bytes * dead_percent) {
         const base::MutexLock lock(write_mutex_);  // invariant 6
@@ -489,6 +501,40 @@ Result<std::vector<uint64_t>> LevelDbStore::unused_files() {
     std::ranges::sort(live);
     std::erase_if(files, [&live](uint64_t file) { return std::ranges::binary_search(live, file); });
     return files;
+}
+
+// LevelDB writes a new manifest only when it is opened. So this stops the instance as a shortage
+// does, which makes writer() open another one.
+Status LevelDbStore::forget_deleted_keys() {
+    const auto set_forgetting = [this](bool is_forgetting) {
+        const base::MutexLock lock(instance_mutex_);
+        is_forgetting_ = is_forgetting;
+    };
+    const Status stop =
+        Status::make_busy("the store is being opened again").because(base::Reason::no_descriptors);
+    const base::MutexLock lock(write_mutex_);
+    uint64_t old_manifest = 0;
+    {
+        GRAPE_ASSIGN(const Instance old, writer());
+        old->env().background().set_held(true);
+        old->env().background().wait_for_jobs();
+        old_manifest = old->context().manifest_end.number;
+        set_forgetting(true);
+        static_cast<void>(old->context().latch.keep(stop));
+    }
+    const Result<Instance> next = writer();
+    set_forgetting(false);
+    GRAPE_TRY(next.status());
+    (*next)->env().background().set_held(false);
+    // LevelDB has tried this too, but ignores a failure.
+    GRAPE_TRY(base::remove_file(options_.directory / env::manifest_name(old_manifest), faults_));
+    return base::sync_directory(options_.directory, faults_);
+}
+
+Status LevelDbStore::health() const {
+    const base::MutexLock lock(instance_mutex_);
+    const env::FailureLatch& latch = instance_->context().latch;
+    return is_forgetting_ ? latch.unless_shortage() : latch.status();
 }
 
 Result<uint64_t> LevelDbStore::estimate_bytes(std::string_view prefix) const {

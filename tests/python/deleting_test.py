@@ -171,6 +171,30 @@ def test_no_deleted_text_or_vector_remains_after_random_changes():
     assert seen > 1000
 
 
+def test_no_deleted_id_remains():
+    dice = random.Random(os.environ["GRAPE_SEED"])
+    live, dead = [], []
+    with grapedb.open("db", durability="none") as db:
+        points = db.create_collection("c", dim=DIM)
+        for count in (1, 3, 3000, 50):
+            added = [base64.b85encode(dice.randbytes(16)).decode() for _ in range(count)]
+            points.upsert(added, np.ones((count, DIM), "float32"), [{"name": each} for each in added])
+            points.create_index("name", "keyword")
+            db.optimize()
+            live = sorted(live + added)
+            gone = {live[0], live[-1], *dice.sample(live, len(live) // 3)}
+            points.delete(list(gone))
+            live = [each for each in live if each not in gone]
+            dead += [each.encode()[:MARK] for each in gone]
+            db.erase_deleted()
+            assert not on_disk("db", dead), count
+    with grapedb.open("db") as db:
+        assert [each.id for each in db.collection("c").scroll()] == live and not db.verify()["problems"]
+        db.delete_collection("c")
+        db.erase_deleted()
+        assert not on_disk("db", dead + [each.encode()[:MARK] for each in live])
+
+
 def filled(db, count, name="c", dim=DIM):
     numbers = np.random.default_rng(count)
     points = db.create_collection(name, dim=dim, distance="dot")
