@@ -5,8 +5,9 @@ from pathlib import Path
 
 import pytest
 from cluster_support import Cluster
-from server_support import Server, built, wait_until
-from readers import is_open, is_private, usual_umask  # isort: skip
+from programs import built
+from readers import is_open, is_private, usual_umask
+from server_support import Server, wait_until
 
 
 @pytest.mark.parametrize("mode", [0o755, 0o700])

@@ -1,4 +1,4 @@
-// Permissions: who may use new files and folders. It keeps a copy of data from being more open than
+// Permissions: a limit for new files and folders. It keeps a copy of data from being more open than
 // its source. The umask applies as well. On Windows and in a browser, it has no effect: new files
 // inherit the permissions of their folder there.
 //
@@ -16,7 +16,7 @@ class Permissions {
     // Allows what the umask allows.
     Permissions() = default;
     static Permissions owner_only() { return Permissions(kOwnerBits, 0); }
-    // Admits only the users who can read all of `source`: a file, or the directory of a database, a
+    // Admits only the readers of the whole `source`: a file, or the directory of a database, a
     // node or an archive. The folders above it count too, unless they also contain `target`, which
     // may be missing. Only the owner may use a copy of a source that is not local, such as a URL.
     static Permissions of_copy(Name source, Name target);

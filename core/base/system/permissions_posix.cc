@@ -86,7 +86,7 @@ bool is_always_private(const std::string& name) {
 
 }  // namespace
 
-// Finds the users who can read a source.
+// Finds the readers of a source.
 class Permissions::Survey {
   public:
     explicit Survey(const Entry& target) : shared_(ancestors_of(nearest_folder(target))) {}
@@ -126,7 +126,7 @@ class Permissions::Survey {
         return std::ranges::any_of(
             shared_, [&](const Ancestor& each) { return each.attributes.is_same_file(folder); });
     }
-    // Keeps the users who have the `rights`, which are given as the bits for others.
+    // Keeps the users with the `rights`, which are given as the bits for others.
     void require(const Entry& entry, const Attributes& attributes, uint32_t rights) {
         const bool admits_group = ((attributes.mode >> 3U) & rights) == rights;
         if (admits_group && (attributes.mode & rights) == rights) return;

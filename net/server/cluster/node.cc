@@ -13,6 +13,7 @@
 #include "net/cluster/gateway/janitor.h"
 #include "net/cluster/gateway/restores.h"
 #include "net/cluster/gateway/text_checks.h"
+#include "net/server/call/snapshot_routes.h"
 #include "net/server/cluster/open.h"
 #include "net/server/cluster/routes.h"
 
@@ -39,7 +40,7 @@ std::string with_port(std::string_view address, uint64_t port) {
 net::cluster::host::Options options_of(const settings::Settings& settings,
                                        const settings::Program& program, const report::Log& log) {
     net::cluster::host::Options out;
-    out.directory = settings.storage_path;
+    out.directory = call::storage_directory(settings);
     out.token = settings.cluster_token;
     out.key = settings.encryption_key;
     out.archive = settings.archive;
