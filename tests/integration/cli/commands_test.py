@@ -94,9 +94,9 @@ def an_index_gets_the_type_of_the_values(folder):
     grape(folder, "import", "db", "c", write_lines(
         folder, [{"id": i, "vector": [1, 2, i], "payload": p} for i, p in enumerate(payloads)]))
     for field, kind, points in (
-            ("n", "integer", 10), ("price", "float", 10), ("seen", "bool", 10), ("word", "keyword", 10),
+            ("n", "float", 10), ("price", "float", 10), ("seen", "bool", 10), ("word", "keyword", 10),
             ("born", "datetime", 10), ("post", "keyword", 10), ("at", "geo", 10), ("tags", "keyword", 10),
-            ("tags[]", "keyword", 10), ('deep."a.b"[].n', "integer", 10), ("rare", "integer", 1)):
+            ("tags[]", "keyword", 10), ('deep."a.b"[].n', "float", 10), ("rare", "float", 1)):
         before = grape(folder, "facet", "db", "c", field).out
         made = grape(folder, "create-index", "db", "c", field)
         assert made.out == f"indexed '{field}' as {kind}\n"
@@ -104,7 +104,15 @@ def an_index_gets_the_type_of_the_values(folder):
         assert (index["data_type"], index["points"]) == (kind, points), (field, index)
         assert grape(folder, "facet", "db", "c", field).out == before, field
     assert grape(folder, "create-index", "db", "c", "n", "--json").json() == \
-        {"indexed": "n", "type": "integer"}
+        {"indexed": "n", "type": "float"}
+    later = [9.5, 2**53 + 1, 2**53]
+    grape(folder, "import", "db", "c", write_lines(
+        folder, [{"id": 20 + i, "vector": [1, 2, 3], "payload": {"n": n}} for i, n in enumerate(later)]))
+    scroll = {"collection_name": "c", "order_by": {"key": "n", "direction": "desc"}, "limit": 4}
+    points = grape(folder, "request", "db", json.dumps({"scroll_points": scroll})).json()["points"]
+    assert [each["order_value"] for each in points] == [2**53 + 1, 2**53, 9.5, 9]
+    grape(folder, "create-index", "db", "c", "rare", "--type", "integer")
+    assert grape(folder, "create-index", "db", "c", "rare").out == "indexed 'rare' as integer\n"
     create = ["create-index", "db", "c"]
     grape(folder, *create, "prize", code=3, text="no point has the field 'prize'; did you mean price?")
     grape(folder, *create, "other", code=3, text="no point has the field 'other'; to index it before")

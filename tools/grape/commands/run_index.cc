@@ -21,7 +21,7 @@ bool has_only_dates(const std::string& field, Session& session) {
 }
 
 // Returns the type of index that fits the values of a field.
-std::string fitting_type(const std::string& field, Session& session) {
+std::string fitting_type(const std::string& field, const std::string& old_type, Session& session) {
     const std::set<std::string> types = requests::index_types(field, session);
     if (types.empty()) {
         const std::string similar =
@@ -41,6 +41,8 @@ std::string fitting_type(const std::string& field, Session& session) {
                                                            "' contains values of several types: ",
                                                            support::join(types, ", ")));
     }
+    // A float index is exact for whole numbers too, and `order_by` then finds later fractions.
+    if (types.contains("integer") && old_type != "integer") return "float";
     const bool dates = types.count("keyword") != 0 && has_only_dates(field, session);
     return dates ? "datetime" : *types.begin();
 }
@@ -79,7 +81,7 @@ support::Exit run_create_index(const syntax::Arguments& arguments, support::Outp
                                   other_options(index["params"]), "\"type\":\"text\",\"language\":",
                                   support::quote(language), "}"));
     }
-    if (type.empty()) type = fitting_type(field, session);
+    if (type.empty()) type = fitting_type(field, old_type, session);
     // An existing index of this type keeps its options.
     if (type != old_type) {
         if (language.empty()) {
