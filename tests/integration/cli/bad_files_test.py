@@ -229,9 +229,12 @@ def payloads_that_do_not_fit_the_rows(folder):
 def damaged_gzip_data_is_not_imported(folder):
     make(folder)
     lines = b"".join(b'{"id": %d, "vector": [1, 2, 3]}\n' % i for i in range(9000))
-    file = write(folder, "p.jsonl.gz", gzip.compress(lines, 0).replace(b"[1, 2", b"[7, 2", 1))
-    grape(folder, "import", "db", "c", file, code=4, text="invalid gzip data")
+    damaged = gzip.compress(lines, 0).replace(b"[1, 2", b"[7, 2", 1)
+    grape(folder, "import", "db", "c", write(folder, "p.jsonl.gz", damaged), code=4, text="invalid gzip data")
+    grape(folder, "import", "db", "c", "-", "--format", "jsonl", stdin=damaged, code=4, text="invalid gzip data")
     assert count(folder) == 0
+    grape(folder, "import", "db", "c", "-", "--format", "jsonl", stdin=gzip.compress(lines))
+    assert count(folder) == 9000
 
 
 def ids_do_not_overflow(folder):

@@ -8,12 +8,7 @@ namespace grape::cli::input {
 bool LineReader::fill() {
     if (ended_) return false;
     const bool is_first = !std::exchange(started_, true);
-    // The checksum of compressed data is at its end, so read the whole file before using any line.
-    if (is_first && text_.is_compressed() && file().can_reopen()) {
-        std::vector<char> unused(kReadBytes);
-        for (TextFile whole(file().path()); whole.read_some(unused.data(), unused.size()) != 0;) {
-        }
-    }
+    if (is_first) text_.check_compression();
     buffer_.erase(0, begin_);
     begin_ = 0;
     const size_t there = buffer_.size();

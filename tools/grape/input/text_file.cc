@@ -77,7 +77,16 @@ bool TextFile::is_gzip() {
     return state_ == State::gzip;
 }
 
+void TextFile::check_compression() {
+    if (!has_unpacker_ && !is_gzip()) return;
+    if (!file_.can_reopen()) return unpacked_.reset(new InputFile(unpack(*this)));
+    std::vector<char> unused(kReadBytes);
+    for (TextFile whole(file_.path()); whole.read_some(unused.data(), unused.size()) != 0;) {
+    }
+}
+
 size_t TextFile::read_some(char* out, size_t bytes) {
+    if (unpacked_ != nullptr) return unpacked_->read_some(out, bytes);
     if (is_gzip()) return decompress(out, bytes);
     if (stream_.avail_in == 0 && !fill()) return 0;
     const size_t taken = std::min<size_t>(bytes, stream_.avail_in);

@@ -4,6 +4,7 @@
 
 #include <zlib.h>
 
+#include <memory>
 #include <string_view>
 #include <vector>
 
@@ -31,8 +32,9 @@ class TextFile {
     const InputFile& file() const { return file_; }
     // Whether the file is compressed. Reads its first bytes.
     bool is_gzip();
-    // Whether gzip or another program decompresses it. Reads its first bytes.
-    bool is_compressed() { return has_unpacker_ || is_gzip(); }
+    // Throws a Failure if the file is compressed and damaged. Its checksum is at its end, so this
+    // reads all of it, and keeps the text of a pipe in a temporary file. Call it before reading.
+    void check_compression();
 
   private:
     enum class State { unknown, plain, gzip };
@@ -43,6 +45,7 @@ class TextFile {
 
     InputFile file_;
     const bool has_unpacker_;
+    std::unique_ptr<InputFile> unpacked_;  // of check_compression()
     uint64_t bytes_read_ = 0;
     State state_ = State::unknown;
     std::vector<char> input_;
