@@ -88,7 +88,6 @@ func (s scope) write(m *message, request Operation) {
 	}
 	m.isSearch = strings.HasPrefix(request.operation(), "query_")
 	if writer, ok := request.(writer); ok {
-		m.flag("guard_filters", true)
 		options := writer.writeOptions()
 		if options.Durability.level != 0 {
 			member(m, "durability", options.Durability)

@@ -60,7 +60,7 @@ func newError(status C.grape_status, failure *C.grape_error) error {
 	err := &Error{Status: Status(status), Message: C.GoString(&failure.message[0]),
 		Reason: C.GoString(C.grape_error_reason(failure)), Field: C.GoString(&field[0])}
 	if err.Reason == "filter_matches_all" {
-		err.Message = err.Field + ": matches all points; use Filter{} if that is intended"
+		err.Message = strings.Replace(err.Message, "use {}", "use Filter{}", 1)
 	}
 	if detail := int(failure.detail); detail > 0 && detail < len(details) {
 		err.What = details[detail]

@@ -17,7 +17,7 @@ import (
 //
 // nil selects all points, except in writes, where the empty filter Filter{} does. Writes also refuse
 // other filters that match all points, such as And without filters, and filters that contain a
-// [Range] without bounds, Nested(And()), or a nil filter in Or, Not or MinShould. And ignores nil
+// [Range] without bounds, or a nil filter in Or, Not or MinShould. And ignores nil
 // filters.
 type Filter map[string]any
 
@@ -59,6 +59,9 @@ func And(filters ...Filter) Filter {
 	others := slices.DeleteFunc(append([]Filter{}, filters...), isNil)
 	if len(others) == 0 && len(filters) > 0 {
 		return nil
+	}
+	if len(others) == 0 {
+		others = []Filter{{}} // Writes accept an empty clause as a way to select all points.
 	}
 	return Filter{"must": others}
 }
@@ -169,15 +172,13 @@ func flattened(values []any) []any {
 	return all
 }
 
-// Text matches strings that contain the text. With an index of the type text, it matches strings that
-// contain all words of the text.
+// Text matches strings that contain all words of the text.
 func (f Field) Text(text string) Filter { return f.match("text", text) }
 
 // TextAny matches strings that contain at least one of the words.
 func (f Field) TextAny(words string) Filter { return f.match("text_any", words) }
 
-// Phrase matches strings that contain the text. With an index of the type text that has
-// phrase_matching, it matches the words of the text in the same order.
+// Phrase matches strings that contain the words of the text next to each other, in the same order.
 func (f Field) Phrase(text string) Filter { return f.match("phrase", text) }
 
 // Prefix matches strings that start with the text.
@@ -249,9 +250,6 @@ func (m *message) filter(name string, filter Filter) {
 		m.value(name, filter.whole())
 	}
 }
-
-// selection writes the filter that selects the points of a write. The library guards it.
-func (m *message) selection(name string, filter Filter) { m.filter(name, filter) }
 
 // corpus writes the points that count for the frequency of an index of sparse vectors.
 func (m *message) corpus(name string, filter Filter) {

@@ -94,6 +94,8 @@ func TestCombinedFiltersInWrites(t *testing.T) {
 		{Filter: grape.And(first, nil), Points: 1},
 		{Filter: grape.And(first, grape.Or()), Points: 0},
 		{Filter: grape.And(), Error: "matches all points"},
+		{Filter: grape.Not(grape.HasID()), Error: "matches all points"},
+		{Filter: n.NotIn(), Error: "matches all points"},
 		{Filter: grape.Not(), Error: "matches all points"},
 		{Filter: grape.Not(grape.Or()), Error: "matches all points"},
 		{Filter: grape.Or(grape.And(), first), Error: "matches all points"},
@@ -108,6 +110,7 @@ func TestFiltersAsText(t *testing.T) {
 	recent, first := grape.Where("n >= 1 and not kind = noun"), grape.HasID(grape.ID(1))
 	checkWrites(t, []writeCase{
 		{Filter: recent, Points: 2},
+		{Filter: grape.Where("n != '1'"), Error: "compared with a string"},
 		{Filter: grape.And(recent, first), Points: 1},
 		{Filter: grape.Or(grape.Where("n > 1"), first), Points: 1},
 		{Filter: grape.Not(recent), Points: 0},
@@ -121,7 +124,7 @@ func TestFiltersAsText(t *testing.T) {
 	}
 }
 
-func TestOnlyTypedWritesAreGuarded(t *testing.T) {
+func TestAllWritesAreGuarded(t *testing.T) {
 	db := open(t)
 	collection := words(t, db, 2)
 	all := grape.DeletePoints{CollectionName: "words", Filter: grape.And()}
@@ -134,6 +137,8 @@ func TestOnlyTypedWritesAreGuarded(t *testing.T) {
 	checkReason(t, err, "filter_matches_all", "filter")
 	_, err = collection.Delete(ctx, grape.DeletePoints{})
 	checkInvalid(t, err, "filter")
+	_, err = db.Request(ctx, grape.JSON(`{"delete_points":{"collection_name":"words","filter":{"must_not":[]}}}`))
+	checkReason(t, err, "filter_matches_all", "filter")
 	must[grape.JSON](t)(db.Request(ctx, grape.JSON(`{"delete_points":{"collection_name":"words","filter":{"must":[]}}}`)))
 	if count := must[uint64](t)(collection.Count(ctx, nil)); count != 0 {
 		t.Errorf("got %d points", count)

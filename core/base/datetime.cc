@@ -110,12 +110,12 @@ class Reader {
         out = value;
         return true;
     }
-    // Adds the digits after the decimal point, truncated to microseconds.
-    bool take_fraction(int64_t& out_us) {
-        int64_t unit = kSecondUs / 10;
+    // Adds the digits after the decimal point, truncated to nanoseconds.
+    bool take_fraction(int64_t& out_ns) {
+        int64_t unit = kSecondUs * 100;
         size_t digits = 0;
         for (; digits < text_.size() && is_digit(text_[digits]); ++digits, unit /= 10) {
-            out_us += (text_[digits] - '0') * unit;
+            out_ns += (text_[digits] - '0') * unit;
         }
         text_.remove_prefix(digits);
         return digits > 0;
@@ -131,8 +131,14 @@ class Reader {
 
 struct Moment {
     Date date{};
-    int64_t time_us = 0;  // since 00:00 UTC on the date; a time zone can move it to another day
-    bool lacks_zone = false;
+    int64_t time_us = 0;      // since 00:00 UTC on the date; a time zone can move it to another day
+    int64_t fraction_ns = 0;  // of a second; not part of `time_us`
+    bool has_time = false, lacks_zone = false;
+
+    Instant instant() const {
+        const int64_t day_us = days_of(date.year, date.month, date.day) * kDayUs;
+        return {day_us + time_us + fraction_ns / 1000, fraction_ns % 1000};
+    }
 };
 
 // Parses an offset such as `+02`, `+0200`, `-02:00` or `+00:53:28`, and converts the time to UTC.
@@ -188,11 +194,11 @@ bool take_time(Reader& in, Moment& out, bool compact = false) {
     if (!in.take_number(digits, 2, 0, 23, hour) || !goes_on()) return false;
     if (!in.take_number(digits, 2, 0, 59, minute)) return false;
     out.time_us = (hour * 60 + minute) * kMinuteUs;
-    out.lacks_zone = true;
+    out.has_time = out.lacks_zone = true;
     if (!goes_on()) return true;
     if (!in.take_number(digits, 2, 0, 60, second)) return false;
     out.time_us += second * kSecondUs;
-    return !in.take(".,") || in.take_fraction(out.time_us);
+    return !in.take(".,") || in.take_fraction(out.fraction_ns);
 }
 
 // A year of one or two digits needs a sign, because 01-03-24 does not mean the year 1.
@@ -262,8 +268,16 @@ std::optional<Moment> parse_moment(std::string_view text) {
 std::optional<int64_t> parse_datetime_us(std::string_view text) {
     const std::optional<Moment> moment = parse_moment(text);
     if (!moment) return std::nullopt;
-    const Date& date = moment->date;
-    return days_of(date.year, date.month, date.day) * kDayUs + moment->time_us;
+    return moment->instant().us;
+}
+
+std::optional<Instant> parse_instant(std::string_view text) {
+    constexpr size_t kDayBytes = 10;  // no spelling is shorter
+    if (text.size() < kDayBytes) return std::nullopt;
+    const std::optional<Moment> moment = parse_moment(text);
+    const bool is_day = text.size() == kDayBytes && text[4] == '-' && text[7] == '-';
+    if (!moment || !(moment->has_time || is_day)) return std::nullopt;
+    return moment->instant();
 }
 
 bool is_time_without_zone(std::string_view text) {

@@ -4,6 +4,7 @@
 
 #include "core/engine/database_impl.h"
 #include "core/engine/info.h"
+#include "core/engine/negations.h"
 #include "core/engine/read/cached_search.h"
 #include "core/engine/read/explain_query.h"
 #include "core/engine/read/query_groups.h"
@@ -186,7 +187,13 @@ CallKind call_kind(const request::Request& request) {
 // A write that is repeated with its idempotency key succeeds again, even if it has used up a quota.
 Result<reply::ReplyBody> DatabaseImpl::run_if_allowed(const request::Request& request,
                                                       index::StopToken stop) {
-    const Status allowed = strict::check_request(services_, rate_limits_, request);
+    Status allowed = strict::check_request(services_, rate_limits_, request);
+    if (allowed.ok() && request.transaction == 0) {
+        allowed = check_negations(request, [&](const request::RequestBody& body) {
+            const std::shared_ptr<const snapshot::Snapshot> now = services_.snapshots.current();
+            return read(read::ReadView(*now, stop), body);
+        });
+    }
     if (!allowed.ok()) return wrap(repeat_or_refuse(allowed, request.write, stop));
     Result<reply::ReplyBody> reply = dispatch(request, stop);
     if (reply.ok() && !request.is_internal)

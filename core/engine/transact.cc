@@ -1,5 +1,6 @@
 // Transactions: begin, savepoints, commit and rollback, and the requests inside a transaction.
 #include "core/engine/database_impl.h"
+#include "core/engine/negations.h"
 
 namespace grape::engine {
 
@@ -41,6 +42,11 @@ Result<reply::ReplyBody> DatabaseImpl::transact(const request::Request& request,
     }
     if (request::kind_of(request.body) == request::Kind::points) {
         if (services_.is_read_only()) return commit_queue_->health();
+        const auto read_own = [&](const request::RequestBody& body) -> Result<reply::ReplyBody> {
+            GRAPE_ASSIGN(const snapshot::Snapshot* own, transaction->read_snapshot(stop));
+            return read(read::ReadView(*own, stop), body);
+        };
+        GRAPE_TRY(check_negations(request, read_own));
         const bool batch = std::holds_alternative<request::BatchUpdate>(request.body);
         GRAPE_TRY(transaction->write(point_operations(request.body), batch, stop));
         reply::WriteReply reply;

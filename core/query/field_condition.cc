@@ -51,8 +51,17 @@ class Asker {
         : type_(type), spellings_(spellings) {}
 
     Answer operator()(const MatchValue& match) const { return in_list({match.value}, false); }
-    Answer operator()(const MatchAny& match) const { return in_list(match.values, false); }
-    Answer operator()(const MatchExcept& match) const { return in_list(match.values, true); }
+    Answer operator()(const MatchAny& match) const {
+        if (match.compares_times && type_.kind == FieldKind::datetime) return at_times(match);
+        if (match.compares_times && type_.kind == FieldKind::keyword)
+            return by_spellings(match.values, false);
+        return in_list(match.values, false);
+    }
+    Answer operator()(const MatchExcept& match) const {
+        if (match.compares_times && type_.kind == FieldKind::keyword)
+            return by_spellings(match.values, true);
+        return in_list(match.values, true);
+    }
 
     Answer operator()(const MatchText& match) const {
         using Kind = MatchText::Kind;
@@ -126,6 +135,33 @@ class Asker {
         } else if (const auto number = scalar_number(value); number && has_numbers(type_.kind)) {
             keys.push_back(index::field::number_key(*number));
         }
+    }
+    // The index has only microseconds, and also dates that are compared as strings.
+    static Answer at_times(const MatchAny& match) {
+        std::vector<std::string> keys;
+        for (const MatchScalar& value : match.values) {
+            const auto* text = std::get_if<std::string>(&value);
+            if (const auto us = text == nullptr ? std::nullopt : base::parse_datetime_us(*text))
+                keys.push_back(index::field::number_key(*us));
+        }
+        Answer out = question(KeySet::of(std::move(keys)));
+        out->sure_if = KeySet{};
+        return out;
+    }
+    // A time has too many spellings to look up each of them.
+    static Answer by_spellings(const std::vector<MatchScalar>& values, bool except) {
+        const auto set = std::make_shared<const ScalarSet>(values, true);
+        index::field::KeyScan scan{
+            {},
+            [set, except](std::string_view key) { return set->contains(key) != except; },
+            except ? "except" : "any"};
+        for (const MatchScalar& value : values) {
+            if (const auto* text = std::get_if<std::string>(&value))
+                scan.name += base::cat(" ", text->size(), ":", *text);
+        }
+        if (!except)
+            scan.failing_prefix = [set](std::string_view key) { return set->excluded_prefix(key); };
+        return question(std::move(scan));
     }
     Answer in_area(index::field::GeoArea area) const {
         return type_.kind == FieldKind::geo ? question(std::move(area)) : only_others();
@@ -225,7 +261,7 @@ std::optional<IndexQuestion> ask(const FieldCondition& condition, const ShardSou
     // The index of `a` has the same entry for "x" and ["x"], but `a[]` matches only elements of
     // arrays. A row with two or more values certainly has an array; the payloads of the others are
     // checked.
-    if (by_array) question->sure_if = index::field::CountRange{2, UINT64_MAX};
+    if (by_array && !question->sure_if) question->sure_if = index::field::CountRange{2, UINT64_MAX};
     return IndexQuestion{field, std::move(*question)};
 }
 

@@ -34,17 +34,26 @@ struct MatchValue {
 // empty list matches nothing.
 struct MatchAny {
     std::vector<MatchScalar> values;
+    static constexpr size_t first_late = 1;  // see net/cluster/codec.h
+    // Times in the list also match their other spellings. Groups, and the entries that version 0.5
+    // has written to the log of a cluster, compare them as strings.
+    bool compares_times = false;
 };
 // Matches if at least one value of the field is neither null nor in the list. The array [1, 2]
 // therefore matches if only 1 is in the list.
 struct MatchExcept {
     std::vector<MatchScalar> values;
+    static constexpr size_t first_late = 1;
+    bool compares_times = false;  // as in MatchAny
 };
 struct MatchText {
     enum class Kind : uint8_t { text, text_any, phrase, prefix, substring } kind = Kind::text;
     std::string text;
-    static constexpr size_t first_late = 2;  // see net/cluster/codec.h
-    bool typos = false;                      // only for text and text_any
+    static constexpr size_t first_late = 2;
+    bool typos = false;  // only for text and text_any
+    // For text, text_any and phrase without a text index. The entries that version 0.5 has written
+    // to the log of a cluster compare substrings instead.
+    bool compares_words = false;
 };
 // Matches strings without regard to case, or by wildcards. It is no MatchValue, so that code which
 // relies on exact values, as for tenants, cannot overlook the difference.

@@ -1,5 +1,5 @@
-// Compares strings as tokens if the field has a text index, otherwise as bytes. Prefixes and
-// substrings are always compared as bytes, and so are phrases if the index does not support them.
+// Compares strings by the tokens of the field's text index. Without one, and for phrases that it
+// does not support, the tokens are the words in lower case. Prefixes and substrings are bytes.
 #include "core/query/text_check.h"
 
 #include <algorithm>
@@ -14,6 +14,12 @@ namespace {
 
 using Kind = MatchText::Kind;
 using SharedTokenizer = std::shared_ptr<const index::text::Tokenizer>;
+
+SharedTokenizer word_tokenizer() {
+    index::text::TextOptions plain;
+    plain.version = index::text::kTokenVersion;
+    return *index::text::Tokenizer::make(plain);
+}
 
 // Matches values that contain at least one of the words between the white space of `text`.
 TextCheck any_substring(std::string_view text) {
@@ -118,24 +124,19 @@ TextCheck compile_text(const MatchText& match, const std::optional<TextField>& f
     if (match.kind == Kind::prefix) {
         return [text = match.text](std::string_view value) { return value.starts_with(text); };
     }
-    if (match.typos) {
-        index::text::TextOptions plain;
-        plain.version = index::text::kTokenVersion;
-        return has_similar_tokens(field ? field->tokenizer : *index::text::Tokenizer::make(plain),
-                                  match.text, match.kind == Kind::text);
-    }
-    const bool indexed = field.has_value() && match.kind != Kind::substring &&
-                         (match.kind != Kind::phrase || field->phrase_matching);
-    if (!indexed) {
+    const bool indexed =
+        field.has_value() && (match.kind != Kind::phrase || field->phrase_matching);
+    if (match.kind == Kind::substring || !(indexed || match.typos || match.compares_words)) {
         if (match.kind == Kind::text_any) return any_substring(match.text);
         return [part = index::text::Substring(match.text)](std::string_view value) {
             return part.is_in(value);
         };
     }
-    const bool is_one_prefix =
-        field->tokenizer->has_prefixes() && field->tokenizer->count_words(match.text) == 1;
-    if (match.kind == Kind::phrase && !is_one_prefix) return Phrase(field->tokenizer, match.text);
-    return has_tokens(field->tokenizer, match.text, match.kind == Kind::text);
+    const SharedTokenizer tokenizer = indexed ? field->tokenizer : word_tokenizer();
+    if (match.typos) return has_similar_tokens(tokenizer, match.text, match.kind == Kind::text);
+    const bool is_one_prefix = tokenizer->has_prefixes() && tokenizer->count_words(match.text) == 1;
+    if (match.kind == Kind::phrase && !is_one_prefix) return Phrase(tokenizer, match.text);
+    return has_tokens(tokenizer, match.text, match.kind == Kind::text);
 }
 
 TextCheck compile_text(const MatchPattern& match) {

@@ -1,7 +1,5 @@
 #include "core/query/value_check.h"
 
-#include <algorithm>
-
 #include "core/base/datetime.h"
 #include "core/index/field/field_key.h"
 #include "core/query/scalars.h"
@@ -12,45 +10,6 @@ namespace {
 
 using base::JsonKind;
 using payload::PayloadView;
-
-// The values of a list, sorted for binary search.
-class ScalarSet {
-  public:
-    explicit ScalarSet(const std::vector<MatchScalar>& values) {
-        for (const MatchScalar& value : values) {
-            if (const auto* flag = std::get_if<bool>(&value)) flags_[*flag ? 1 : 0] = true;
-            if (const auto number = scalar_number(value))
-                numbers_.push_back(payload::exact(*number));
-            if (const auto* text = std::get_if<std::string>(&value)) {
-                const std::optional<payload::UuidBytes> uuid = payload::parse_uuid(*text);
-                uuid ? uuids_.push_back(*uuid) : texts_.push_back(*text);
-            }
-        }
-        std::sort(numbers_.begin(), numbers_.end());
-        std::sort(texts_.begin(), texts_.end());
-        std::sort(uuids_.begin(), uuids_.end());
-    }
-    bool contains(PayloadView value) const {
-        if (value.kind() == JsonKind::boolean) return flags_[value.as_bool() ? 1 : 0];
-        if (value.kind() == JsonKind::string) return contains(value.as_string());
-        const std::optional<payload::Number> number = payload::number_in(value);
-        return number &&
-               std::binary_search(numbers_.begin(), numbers_.end(), payload::exact(*number));
-    }
-
-  private:
-    bool contains(std::string_view text) const {
-        if (const auto uuid = uuids_.empty() ? std::nullopt : payload::parse_uuid(text)) {
-            return std::binary_search(uuids_.begin(), uuids_.end(), *uuid);
-        }
-        return std::binary_search(texts_.begin(), texts_.end(), text, std::less<>());
-    }
-
-    bool flags_[2] = {false, false};
-    std::vector<payload::ExactNumber> numbers_;
-    std::vector<payload::UuidBytes> uuids_;
-    std::vector<std::string> texts_;
-};
 
 // Whether a value is within all bounds that are set.
 template <typename Bounds, typename Value>
@@ -75,13 +34,14 @@ struct CheckCompiler {
         return (*this)(MatchAny{{match.value}});
     }
     FieldCheck operator()(const MatchAny& match) const {
-        return some_element(
-            [set = ScalarSet(match.values)](PayloadView value) { return set.contains(value); });
+        return some_element([set = ScalarSet(match.values, match.compares_times)](
+                                PayloadView value) { return set.contains(value); });
     }
     FieldCheck operator()(const MatchExcept& match) const {
-        return some_element([set = ScalarSet(match.values)](PayloadView value) {
-            return value.kind() != JsonKind::null && !set.contains(value);
-        });
+        return some_element(
+            [set = ScalarSet(match.values, match.compares_times)](PayloadView value) {
+                return value.kind() != JsonKind::null && !set.contains(value);
+            });
     }
     FieldCheck some_string(TextCheck test) const {
         return some_element([test = std::move(test)](PayloadView value) {

@@ -7,5 +7,6 @@ request_sources = files(
   'decode/json_message.cc', 'decode/json_points.cc', 'decode/json_query.cc', 'decode/json_values.cc',
   'decode/json_vector.cc', 'decode/message_fields.cc', 'decode/message_fields_collections.cc',
   'decode/message_fields_database.cc', 'decode/message_fields_points.cc', 'decode/message_fields_queries.cc',
-  'decode/point_columns.cc', 'decode/request_flat.cc', 'decode/request_json.cc', 'decode/text_values.cc',
+  'decode/point_columns.cc', 'decode/request_flat.cc', 'decode/request_json.cc', 'decode/slips.cc',
+  'decode/text_values.cc',
 )

@@ -22,6 +22,7 @@ struct TreeTag {};
 struct Filter : TreeTag {};            // null if it has no conditions
 struct IdfCorpus : TreeTag {};         // "global", which is null, or {"corpus": filter}
 struct SelectionFilter : TreeTag {};   // never null: without conditions, it selects every point
+struct UpdateFilter : TreeTag {};      // as Filter, but guarded like SelectionFilter
 struct Object : TreeTag {};            // with the limits of a payload
 struct Quantization : TreeTag {};      // see quantization.h
 struct QuantizationDiff : TreeTag {};  // the same, or "Disabled", which is null

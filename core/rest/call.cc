@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <utility>
 
+#include "core/request/decode/slips.h"
 #include "core/request/messages.h"
 
 namespace grape::rest {
@@ -83,7 +84,7 @@ Status convert_each(Call& call, Status (*convert)(JsonValue& search)) {
     return {};
 }
 
-// A single member stays, so that the decoder's error names it.
+// A single member stays, so that the decoder's error names it. So does a misplaced filter.
 void remove_unknown_members(JsonValue& operation) {
     constexpr std::string_view kKnown[] = {
         "upsert",         "delete",        "set_payload",    "overwrite_payload",
@@ -91,7 +92,8 @@ void remove_unknown_members(JsonValue& operation) {
     static_assert(std::size(kKnown) == std::variant_size_v<request::PointOperation>);
     if (!operation.is(JsonKind::object) || operation.members().size() < 2) return;
     std::erase_if(operation.members(), [&](const JsonValue::Member& member) {
-        return std::ranges::count(kKnown, member.first) == 0;
+        return std::ranges::count(kKnown, member.first) == 0 &&
+               !request::decode::means_filter(member.first);
     });
 }
 
@@ -114,15 +116,9 @@ Status convert_batch(Call& call) {
     for (JsonValue& operation : operations->items()) {
         remove_unknown_members(operation);
         if (JsonValue* update = operation.find("update_vectors")) remove_payloads(*update);
-        if (JsonValue* overwrite = operation.find("overwrite_payload")) take(*overwrite, "key");
         if (JsonValue* names = operation.find("delete_vectors"))
             rename(*names, "vectors", "vector");
     }
-    return {};
-}
-
-Status convert_overwrite(Call& call) {
-    take(call.body, "key");
     return {};
 }
 

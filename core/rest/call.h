@@ -24,10 +24,9 @@ struct Call {
 
 // GET /points/{id}: changes {"id": "7"} to the ids of get_points.
 base::Status convert_point_id(Call& call);
-// These remove what Qdrant ignores: payloads in update_vectors, and `key` in overwrite_payload.
+// These remove what Qdrant ignores, such as payloads in update_vectors.
 base::Status convert_vector_update(Call& call);
 base::Status convert_batch(Call& call);
-base::Status convert_overwrite(Call& call);
 base::Status convert_new_index(Call& call);
 // Qdrant accepts `vectors` for `vector`.
 base::Status convert_vector_deletion(Call& call);

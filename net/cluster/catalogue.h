@@ -19,7 +19,7 @@ using raft::ReplicaId;
 using Replicas = std::vector<ReplicaId>;
 
 // What nodes may store and send (docs/formats/cluster.md#versions).
-inline constexpr uint64_t kFormat = 5;
+inline constexpr uint64_t kFormat = 6;
 // Nodes refuse a node with a lower format, so they may always use this one. Lower formats occur
 // only in the directories that versions 0.3 and 0.4 have left.
 inline constexpr uint64_t kOldestPeerFormat = 5;

@@ -13,6 +13,10 @@
 
 namespace grape::net::cluster {
 
+// The number of members that a struct has in the format 5. Later ones are left out there.
+template <typename T>
+inline constexpr size_t kSizeInFormat5 = SIZE_MAX;
+
 // Specialise this for classes, with the static functions write(Writer&, const T&) and
 // read(Reader&, T&). For enums, it has the constants `first` and `last`.
 template <typename T>
@@ -30,6 +34,7 @@ concept LargeVariant = std::is_base_of_v<typename T::Alternatives, T>;
 class Writer {
   public:
     std::string bytes;
+    bool has_format_5 = false;
 
     template <typename T>
     void put(const T& value) {
@@ -40,7 +45,8 @@ class Writer {
         } else if constexpr (std::is_scalar_v<T>) {
             base::append_varint(bytes, static_cast<uint64_t>(value));
         } else {
-            const size_t count = count_of(value);
+            const size_t count =
+                std::min(count_of(value), has_format_5 ? kSizeInFormat5<T> : SIZE_MAX);
             put(count);
             boost::pfr::for_each_field(value, [&](const auto& each, size_t number) {
                 if (number < count) this->put(each);

@@ -176,7 +176,7 @@ static void if_not_exists_accepts_only_the_same_vector(void) {
 
 static void errors_have_a_reason_and_a_field(void) {
     static const char kGuarded[] =
-        "{\"guard_filters\": true, \"delete_points\": {\"collection_name\": \"words\", "
+        "{\"delete_points\": {\"collection_name\": \"words\", "
         "\"filter\": {\"must\": [{\"key\": \"n\", \"range\": {}}]}}}";
     grape_error error = GRAPE_ERROR_INIT, copy;
     char field[sizeof(error.message)], name[256];

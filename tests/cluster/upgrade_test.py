@@ -35,6 +35,19 @@ def use_everywhere(cluster, name):
             assert other.send("PUT", own, {"vectors": {}}).status == 409
 
 
+def check_filters(cluster, name, matches):
+    """All nodes must agree on the meaning of a filter, which is that of 0.5 until the last one is upgraded."""
+    path = f"/collections/{name}"
+    assert cluster[1].send("PUT", path, {"vectors": {"size": 1, "distance": "Dot"}}).result
+    point = {"id": 1, "vector": [1], "payload": {"at": "2024-02-29T12:00:00Z", "text": "Modern Art"}}
+    for selected in ("at = '2024-02-29T13:00:00+01:00'", "text contains art"):
+        assert cluster[1].send("PUT", f"{path}/points", {"points": [point]}).result
+        for node in cluster.nodes.values():
+            assert node.send("POST", f"{path}/points/count", {"filter": selected}).result["count"] == matches
+        assert cluster[1].send("POST", f"{path}/points/delete", {"filter": selected}).result
+        assert all(node.count(name) == 1 - matches for node in cluster.nodes.values())
+
+
 def wait_for_shards(cluster, count):
     wait_until(lambda: all(each.send("GET", "/collections/c/cluster").result["shard_count"] == count
                            for each in cluster.nodes.values()))
@@ -54,10 +67,13 @@ def a_cluster_upgrades_node_by_node(folder):
                 cluster.start(number)
                 wait_until(lambda number=number: cluster[number].send("GET", "/readyz").status == 200)
                 use_everywhere(cluster, f"during{number}_")
+                if cluster.old:
+                    check_filters(cluster, f"filters{number}", matches=0)
                 assert cluster[number].send("POST", "/collections/c/cluster", split).result
                 wait_for_shards(cluster, 3 + number)
             stored |= load.acknowledged
             cluster.check_agreement()
         newest = cluster[1].send("GET", "/cluster").result["peers"]["1"]["format"]
-        wait_until(lambda: cluster[1].send("GET", "/cluster").result["format"] == newest)
+        wait_until(lambda: all(each.send("GET", "/cluster").result["format"] == newest for each in cluster.nodes.values()))
+        check_filters(cluster, "filters", matches=1)
         assert cluster.ids() == stored

@@ -12,10 +12,6 @@ from conditions import listed
 
 # (case, section, behaviour of local mode, workaround in the test)
 DIFFERENCES = [
-    ("text without an index", "2.8",
-     "matches whole words in lower case, as an index would; 2.8: a case-sensitive substring",
-     "gives local mode `substring` for fields that have no text index at that moment; for text_any "
-     "one for each word between blanks"),
     ("several checks in one condition", "2.8",
      "looks at the first one only; 2.8: they are OR-ed, but values_count, is_empty and is_null win",
      "gives local mode a `should` of one condition for each check"),
@@ -67,24 +63,23 @@ RANKED = ("values_count", "is_empty", "is_null")
 CHECKS = ("match", "range", "geo_bounding_box", "geo_radius", "geo_polygon")
 
 
-def translate(tree, text_indexes, prefix=""):
-    """Returns local mode's Filter. `text_indexes` are the fields that now have a text index."""
+def translate(tree):
+    """Returns local mode's Filter."""
     made = {}
     for name in ("must", "should", "must_not"):
         if name in tree:
-            made[name] = [condition_of(one, text_indexes, prefix) for one in listed(tree[name])]
+            made[name] = [condition_of(one) for one in listed(tree[name])]
     part = tree.get("min_should")
     if part:
-        conditions = [condition_of(one, text_indexes, prefix) for one in part["conditions"]]
+        conditions = [condition_of(one) for one in part["conditions"]]
         made["min_should"] = models.MinShould(conditions=conditions, min_count=part["min_count"])
     return models.Filter(**made)
 
 
-def condition_of(tree, text_indexes, prefix):
+def condition_of(tree):
     if "nested" in tree:
         nested = tree["nested"]
-        below = prefix + nested["key"].removesuffix("[]") + "[]."
-        inner = translate(nested["filter"], text_indexes, below)
+        inner = translate(nested["filter"])
         return models.NestedCondition(nested=models.Nested(key=nested["key"], filter=inner))
     if "has_id" in tree:
         return models.HasIdCondition(has_id=tree["has_id"])
@@ -93,29 +88,29 @@ def condition_of(tree, text_indexes, prefix):
     if "slice" in tree:
         return models.SliceCondition(slice=models.Slice(**tree["slice"]))
     if "key" in tree:
-        return field_condition(tree, text_indexes, prefix)
+        return field_condition(tree)
     if "is_empty" in tree:
         return models.IsEmptyCondition(is_empty=models.PayloadField(**tree["is_empty"]))
     if "is_null" in tree:
         return models.IsNullCondition(is_null=models.PayloadField(**tree["is_null"]))
-    return translate(tree, text_indexes, prefix)
+    return translate(tree)
 
 
-def field_condition(tree, text_indexes, prefix):
+def field_condition(tree):
     key = tree["key"]
     for name in RANKED:
         if name in tree:
             value = tree[name]
             value = models.ValuesCount(**value) if name == "values_count" else value
             return models.FieldCondition(key=key, **{name: value})
-    checks = [one_check(key, name, tree[name], prefix + key in text_indexes)
+    checks = [one_check(key, name, tree[name])
               for name in CHECKS if name in tree]
     return checks[0] if len(checks) == 1 else models.Filter(should=checks)
 
 
-def one_check(key, name, value, has_text_index):
+def one_check(key, name, value):
     if name == "match":
-        return match_of(key, value, has_text_index)
+        return match_of(key, value)
     if name == "range":
         return models.FieldCondition(key=key, range=range_of(value))
     kind = {"geo_bounding_box": models.GeoBoundingBox, "geo_radius": models.GeoRadius,
@@ -130,10 +125,8 @@ def range_of(value):
     return models.Range(**value)
 
 
-def match_of(key, value, has_text_index):
+def match_of(key, value):
     (name, wanted), = value.items()
-    if name in ("text", "text_any", "phrase") and not has_text_index:
-        return substring_of(key, name, wanted)
     match = {"value": lambda: models.MatchValue(value=wanted),
              "any": lambda: models.MatchAny(any=wanted),
              "except": lambda: models.MatchExcept(**{"except": wanted}),
@@ -143,16 +136,3 @@ def match_of(key, value, has_text_index):
              "prefix": lambda: models.MatchPrefix(prefix=wanted),
              "substring": lambda: models.MatchSubstring(substring=wanted)}[name]()
     return models.FieldCondition(key=key, match=match)
-
-
-def substring_of(key, name, wanted):
-    """Implements the workaround for "text without an index"."""
-    def one(part):
-        return models.FieldCondition(key=key, match=models.MatchSubstring(substring=part))
-
-    if name != "text_any":
-        return one(wanted)
-    words = wanted.split()
-    if not words:
-        return models.FieldCondition(key=key, match=models.MatchAny(any=[]))
-    return models.Filter(should=[one(word) for word in words])

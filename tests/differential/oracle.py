@@ -67,18 +67,17 @@ payload_filters.values_match = values_match
 
 
 class Oracle:
-    """One collection. Filters are in REST format. The caller keeps `text_indexes` up to date."""
+    """One collection. Filters are in REST format."""
 
     def __init__(self):
         self.client = QdrantClient(":memory:")
-        self.text_indexes = set()
         config = {name: models.VectorParams(size=dim, distance=models.Distance(distance))
                   for name, (dim, distance, _) in data.VECTORS.items()}
         self.client.create_collection(NAME, vectors_config=config)
         MASKS.forget()
 
     def filter(self, tree):
-        return None if tree is None else translate(tree, self.text_indexes)
+        return None if tree is None else translate(tree)
 
     def selector(self, ids, tree):
         if tree is None:

@@ -49,16 +49,16 @@ def send(client, route, body):
     return getattr(client, method)(NAME, **arguments)
 
 
-def for_local_mode(value, text_indexes, in_formula=False):
+def for_local_mode(value, in_formula=False):
     """Returns a copy of a request, or of a part of it, with the filters of local mode."""
     if isinstance(value, list):
-        return [for_local_mode(one, text_indexes, in_formula) for one in value]
+        return [for_local_mode(one, in_formula) for one in value]
     if not isinstance(value, dict):
         return value
     if in_formula and CONDITION & set(value):
-        return condition_of(value, text_indexes, "")
-    return {name: models.Filter(must=[translate(inner, text_indexes)]) if name in ("filter", "corpus")
-            else for_local_mode(inner, text_indexes, in_formula or name == "formula")
+        return condition_of(value)
+    return {name: models.Filter(must=[translate(inner)]) if name in ("filter", "corpus")
+            else for_local_mode(inner, in_formula or name == "formula")
             for name, inner in value.items()}
 
 

@@ -86,8 +86,7 @@ class World:
     # Local mode's answers
 
     def ask_local(self, route, body):
-        text_indexes = {field for field, schema in INDEXES.items() if schema is TEXT}
-        return send(self.local, route, query_calls.for_local_mode(body, text_indexes))
+        return send(self.local, route, query_calls.for_local_mode(body))
 
     def telling_filter(self, conditions):
         """Returns a filter that usually matches some, but not all points."""

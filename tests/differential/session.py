@@ -12,7 +12,7 @@ import re
 import compare
 import data
 from conditions import Conditions, kinds_of
-from grape_library import Grape
+from grape_library import Grape, Refused
 from oracle import Oracle
 
 NAME = "points"
@@ -96,14 +96,11 @@ class Session:
         self.grape("create_field_index", collection_name=NAME, field_name=field,
                    field_schema=INDEXES[field])
         self.indexed[field] = INDEXES[field]
-        if INDEXES[field] is TEXT_INDEX:
-            self.oracle.text_indexes.add(field)
         self.tally.changes["create index"] += 1
 
     def drop_index(self, field):
         self.grape("delete_field_index", collection_name=NAME, field_name=field)
         del self.indexed[field]
-        self.oracle.text_indexes.discard(field)
         self.tally.changes["drop index"] += 1
 
     def step(self):
@@ -252,12 +249,22 @@ class Session:
         self.ids = sorted(set(self.ids) | set(points), key=str)
         self.tally.changes["upsert"] += 1
 
+    def is_allowed_in_writes(self, tree):
+        """Unlike local mode, Grape refuses filters that have lost their restriction. This write changes nothing."""
+        try:
+            self.grape("delete_vectors", collection_name=NAME, vector=[], filter=tree)
+        except Refused as refused:
+            if not re.search("has no value|matches all points|no point has", refused.message):
+                raise
+            return False
+        return True
+
     def chosen(self):
         """Selects the points to change. Returns (ids, None) or (None, filter)."""
         rng = self.rng
         if rng.random() < 0.3 and not self.tally.lacks("filter_selector"):
             tree = self.filter()
-            if tree is not None:
+            if tree is not None and self.is_allowed_in_writes(tree):
                 return None, tree
         return rng.sample(self.ids, min(len(self.ids), rng.choice([1, 2, 5, 20]))), None
 
@@ -291,7 +298,7 @@ class Session:
     def batch(self):
         """Upserts points, then changes points by a filter that must see them, in one commit."""
         tree = self.filter()
-        if tree is None or self.tally.lacks("filter_selector"):
+        if tree is None or self.tally.lacks("filter_selector") or not self.is_allowed_in_writes(tree):
             return
         if self.oracle.count(tree) > len(self.ids) // 4:
             return

@@ -39,7 +39,9 @@ def test_a_missing_value_does_not_select_all_points():
         fail_without_changes(c, grapedb.InvalidError, [
             (lambda: c.delete(Field("rank").range(lt=None)), "filter.must[0].range: has no value"),
             (lambda: c.clear_payload({"must": [Field("rank").values_count(gt=None)]}), "values_count"),
-            (lambda: c.delete({"must": Field("rank") > 1, "should": ()}), "filter.should: has no value"),
+            (lambda: c.delete({"must": [Field("rank") > 1, {"should": ()}]}), "filter.must[1].should: has no value"),
+            (lambda: c.delete(Field("rank").range(gte=0, lt=float("nan"))), "got nan"),
+            (lambda: c.delete(Field("rank").range(gte="2020-01-01", lt=np.datetime64("NaT"))), "NaT"),
             (lambda: c.delete({"min_should": {"conditions": [{"has_id": [1]}]}}), "min_count"),
             (lambda: c.delete({"must": None}), "filter: has no value")])
         assert c.count(Field("rank").range(lt=None)) > 0
@@ -56,7 +58,7 @@ def test_filters_in_writes():
             c.count(case["filter"])
             if "error" in case:
                 error = fails(grapedb.InvalidError, lambda: c.delete(case["filter"]), case["error"])
-                assert ("{}" in str(error)) == ("all points" in case["error"]), error
+                assert ("{}" in str(error)) == ("all points;" in case["error"]), error
             else:
                 assert c.set_payload(case["filter"], {"n": 1}).points == case["points"], case
 
@@ -66,7 +68,7 @@ def test_a_missing_value_in_a_batch_does_not_select_all_points():
         c = db.create_collection("words", dim=2)
         c.upsert([1], [[1, 0]])
         fail_without_changes(c, grapedb.InvalidError, [
-            (lambda: db.batch_update([{"delete": {"filter": {"must": []}}}], collection="words"),
+            (lambda: db.batch_update([{"delete": {"filter": {"must_not": []}}}], collection="words"),
              "operations[0].delete.filter: matches all points")])
         assert db.batch_update([{"delete": {"filter": {}}}], collection="words").points == 1
 

@@ -52,7 +52,7 @@ def test_errors_have_a_reason_and_a_field():
             (lambda: c.count({"must": [{"key": "n", "a: b": 1}]}), "unknown_member", "filter.must[0]"),
             (lambda: c.upsert([1], [[1, 2, 3, 4]], [7]), "wrong_type", "payloads[0]"),
             (lambda: c.delete({"should": []}), "filter_without_value", "filter.should"),
-            (lambda: c.delete({"must": []}), "filter_matches_all", "filter"),
+            (lambda: c.delete({"must_not": []}), "filter_matches_all", "filter"),
             (lambda: db.collection("none").count(), "no_collection", "collection_name"),
             (lambda: db.create_collection("c", dim=2), None, "collection_name"),
         ]:
@@ -71,12 +71,13 @@ def test_the_manual_lists_all_reasons():
     assert sorted([*listed, "none"]) == sorted(re.findall(r"^ +(\w+)", names, re.M))
 
 
-def test_whole_requests_are_guarded_only_if_they_ask():
+def test_whole_requests_are_guarded_whatever_they_ask():
     with grapedb.open(":memory:") as db:
         fill(db)
-        request = {"delete_points": {"collection_name": "c", "filter": {"must": []}}}
-        fails(grapedb.InvalidError, lambda: db.request({**request, "guard_filters": True}), "matches all points")
-        assert db.request(request)["points"] == 60
+        for options in ({}, {"guard_filters": False}, {"guard_filters": True}):
+            request = {"delete_points": {"collection_name": "c", "filter": {"must_not": []}}, **options}
+            fails(grapedb.InvalidError, lambda: db.request(request), "matches all points")
+        assert db.request({"delete_points": {"collection_name": "c", "filter": {"must": []}}})["points"] == 60
 
 
 def test_filters_as_text():

@@ -63,6 +63,11 @@ def number_of(value):
     return value.meaning if value.kind == "number" else None
 
 
+def matched_as(value):
+    """Unlike facets and groups, matches treat the spellings of a time alike."""
+    return value[:2] if value.time_us is None else ("time", value.time_us)
+
+
 def some_condition(rng):
     """Returns a function that builds the filter for a field, and one that tests a value."""
     if rng.random() < 0.4:
@@ -73,12 +78,12 @@ def some_condition(rng):
                 and all(BOUNDS[name](key(value), key(each)) for name, each in bounds.items()))
     one, *others = (some_value(rng) for _ in range(8))
     others = [each for each in others if is_scalar(each) and each.kind != "bool" and each.meaning != -2**63]
-    written, meant = [each.written for each in others], [each[:2] for each in others]
+    written, meant = [each.written for each in others], [matched_as(each) for each in others]
     prefix = some_uuid(rng).written[:10]
     return rng.choice([
-        (lambda field: field == one.written, lambda value: value[:2] == one[:2]),
-        (lambda field: field.isin(written), lambda value: value[:2] in meant),
-        (lambda field: field.notin(written), lambda value: value[:2] not in meant),
+        (lambda field: field == one.written, lambda value: matched_as(value) == matched_as(one)),
+        (lambda field: field.isin(written), lambda value: matched_as(value) in meant),
+        (lambda field: field.notin(written), lambda value: matched_as(value) not in meant),
         (lambda field: field.prefix(prefix), lambda value: value.kind == "text" and value.written.startswith(prefix))])
 
 

@@ -14,7 +14,7 @@ TYPES = {
     "integer": ("int", "integer"), "number": ("float64", "number"),
     "Object": ("any", "value"), "Payload": ("any", "value"), "Schema": ("any", "value"),
     "Quantization": ("any", "value"), "QuantizationDiff": ("any", "value"),
-    "Filter": ("Filter", "filter"), "SelectionFilter": ("Filter", "selection"),
+    "Filter": ("Filter", "filter"), "SelectionFilter": ("Filter", "filter"), "UpdateFilter": ("Filter", "filter"),
     "IdfCorpus": ("Filter", "corpus"),
     "WithPayload": ("Selection", "payload"), "WithVectors": ("Selection", "vectors"),
     "Query": ("Query", "part"), "IdColumn": ("IDColumn", "part"), "NamedVector": ("PointVectors", "part"),

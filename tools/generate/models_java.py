@@ -33,6 +33,7 @@ FORMS = {
     "MaxSim": [OBJECT],
     "Filter": [("Filter filter", "filter")],
     "SelectionFilter": [("Filter filter", "filter")],
+    "UpdateFilter": [("Filter filter", "filter")],
     "PointId": [("Object id", "Ids.one(id)")],
     "IdColumn": [("long... ids", "Ids.of(ids)"), ("List<?> ids", "Ids.of(ids)")],
     "NamedVector": [FLOATS, ("Vector vector", "vector"), ("Map<String, Vector> vectors", "vectors")],

@@ -10,7 +10,8 @@ PATH = "bindings/node/src/requests.ts"
 TYPES = {
     "string": "string", "boolean": "boolean", "integer": "number", "number": "number",
     "Paths": "readonly string[]", "VectorNames": "readonly string[]", "Object": "Record<string, unknown>",
-    "Filter": "FilterLike", "SelectionFilter": "FilterLike", "WithPayload": "PayloadSelection",
+    "Filter": "FilterLike", "SelectionFilter": "FilterLike", "UpdateFilter": "FilterLike",
+    "WithPayload": "PayloadSelection",
     "WithVectors": "VectorSelection", "IdColumn": "PointIds", "Schema": "FieldSchema",
     "Points": "readonly PointInput[]", "PointVectors": "readonly PointVectors[]",
     "QuantizationDiff": "Quantization | 'Disabled'", "MaxSim": "{ comparator: 'max_sim' }",

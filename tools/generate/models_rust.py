@@ -18,7 +18,7 @@ HEAD = """\
 
 use crate::call::{Call, SearchMany, Writes};
 use crate::detach::detach;
-use crate::filter::{Filter, SelectionFilter};
+use crate::filter::Filter;
 use crate::ids::{Ids, PointId};
 use crate::message::{Encode, Json, Members, Message, Strings};
 use crate::operations::{AliasOperation, Operation};
@@ -36,7 +36,7 @@ TYPES = {
     "Paths": "Strings", "VectorNames": "Strings",
     "WithPayload": "Parts", "WithVectors": "Parts", "IdColumn": "Ids<'a>", "Query": "Query<'a>",
     "Columns": "Columns<'a>", "PointVectors": "PointVectors<'a>", "PointOperation": "Operation<'a>",
-    "Prefetch": "Prefetch<'a>",
+    "Prefetch": "Prefetch<'a>", "SelectionFilter": "Filter", "UpdateFilter": "Filter",
 }
 # Other forms of members that the methods of the crate use.
 UNUSED_STRUCTS = {"CollectionConfig", "PointInput", "PointSelection", "QueryBatch"}

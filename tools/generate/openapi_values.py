@@ -55,7 +55,7 @@ TYPES: dict[str, Json] = {
     "ShardKey": ref("ShardKey"), "ShardKeys": ref("ShardKeySelector"),
     "WithPayload": ref("WithPayload"), "WithVectors": ref("WithVectors"), "OrderBy": ref("OrderBy"),
     "WithLookup": either(NAME, ref("WithLookup")),
-    "Filter": ref("Filter"), "SelectionFilter": ref("Filter"), "Query": ref("Query"),
+    "Filter": ref("Filter"), "SelectionFilter": ref("Filter"), "UpdateFilter": ref("Filter"), "Query": ref("Query"),
     "IdfCorpus": either(words("global"), closed("corpus", corpus=ref("Filter"))),
     "[Prefetch]": one_or_many(ref("Prefetch"), "prefetches_max"),
     "[VectorParams]": either(ref("VectorParams"), by_vector("VectorParams")),

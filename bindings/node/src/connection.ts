@@ -1,6 +1,6 @@
 /** Sends requests to an open database. */
 import { fromFailure, GrapeError } from './errors.js';
-import { parse, stringify } from './json.js';
+import { checkConditions, parse, stringify } from './json.js';
 import { Form, native } from './native.js';
 import type { BlobArray, Failure, Handle, PlainSearch, Reply, VectorColumn } from './native.js';
 import type { WriteOptions } from './values.js';
@@ -226,8 +226,9 @@ export class Connection {
   write<T>(operation: string, body: object, options: WriteOptions, transaction?: number,
            blobs?: Blobs): Promise<T> {
     const { durability, idempotency_key, signal, ...members } = options;
-    return this.send({ [operation]: { ...members, ...body }, transaction, durability,
-                       idempotency_key, guard_filters: true }, signal, blobs);
+    checkConditions((members as { update_filter?: unknown }).update_filter);
+    return this.send({ [operation]: { ...members, ...body }, transaction, durability, idempotency_key },
+                     signal, blobs);
   }
 
   /** Runs a request on this thread. */

@@ -143,10 +143,7 @@ export class Field {
     return this.#check('match', { except: values });
   }
 
-  /**
-   * Matches strings that contain `text`. With an index of type `text`, matches strings that contain all
-   * words of `text`.
-   */
+  /** Matches strings that contain all words of `text`. */
   text(text: string): Filter {
     return this.#check('match', { text });
   }
@@ -156,10 +153,7 @@ export class Field {
     return this.#check('match', { text_any: text });
   }
 
-  /**
-   * Matches strings that contain `text`. With an index of type `text` that has `phrase_matching`,
-   * matches the words of `text` in the same order.
-   */
+  /** Matches strings that contain the words of `text` next to each other, in the same order. */
   phrase(text: string): Filter {
     return this.#check('match', { phrase: text });
   }

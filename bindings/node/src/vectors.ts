@@ -184,8 +184,8 @@ export function operationJson(operation: unknown, blobs: Blobs): unknown {
     : { ...point, id: idJson(point.id), vector: pointVectorsJson(point.vector, blobs) };
   return mapValues(operation, (body) => {
     if (!isPlainObject(body)) return body;
-    const { batch, points, filter } = body as { batch?: Columns; points?: unknown; filter?: unknown };
-    checkConditions(filter);
+    const { batch, points, filter, update_filter } = body as { batch?: Columns; [member: string]: unknown };
+    checkConditions(filter ?? update_filter);
     if (batch?.ids != null) return { ...body, batch: columnsJson(batch, blobs) };
     return Array.isArray(points) ? { ...body, points: points.map(pointJson) } : body;
   });

@@ -125,7 +125,7 @@ test('errors have a reason and a field', async (context) => {
   await assert.rejects(words.search([1]), { reason: 'wrong_dimension', field: 'query' });
   await assert.rejects(words.upsert([{ id: 1 }, { id: -1 }]), { field: 'points[1].id' });
   await assert.rejects(words.get(9), { reason: 'no_point', field: 'id' });
-  await assert.rejects(words.delete({ must: [] }), { reason: 'filter_matches_all', field: 'filter' });
+  await assert.rejects(words.delete({ must_not: [] }), { reason: 'filter_matches_all', field: 'filter' });
   await assert.rejects(db.createCollection('words', { vectors }), { reason: undefined });
   await assert.rejects(open(join(tmpdir(), 'grape-is-missing'), { create: false }), { field: undefined });
 });
@@ -137,6 +137,7 @@ test('members that JSON drops do not select more points', async (context) => {
       await assert.rejects(words.delete(filter), { reason: 'filter_without_value' });
       await assert.rejects(db.batchUpdate([{ delete: { filter } }], { collection_name: 'words' }),
                            { reason: 'filter_without_value' });
+      await assert.rejects(words.upsert([{ id: 1 }], { update_filter: filter }), { reason: 'filter_without_value' });
     }
   }
   assert.equal((await db.request({ delete_points: { collection_name: 'words', filter: { must: [] } } })).points, 3);

@@ -32,7 +32,7 @@ class _CollectionWrites:
     def _send(self, operation: str, body: Mapping[str, Any], durability: Durability | None = None,
               idempotency_key: str | None = None) -> Any:
         return self._connection.send({operation: {"collection_name": self.name, **body},
-                                      "transaction": self._transaction, "guard_filters": True,
+                                      "transaction": self._transaction,
                                       "durability": durability, "idempotency_key": idempotency_key})
 
     def _config(self) -> Any:

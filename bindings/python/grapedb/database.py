@@ -97,8 +97,7 @@ class Database:
 
     def _send(self, operation: str, body: Mapping[str, Any] = {},
               durability: Durability | None = None, idempotency_key: str | None = None) -> Any:
-        return self._connection.send({operation: body, "guard_filters": True, "durability": durability,
-                                      "idempotency_key": idempotency_key})
+        return self._connection.send({operation: body, "durability": durability, "idempotency_key": idempotency_key})
 
     # --- collections ---
 

@@ -19,7 +19,6 @@ string is an id, as in `delete()`, write `Filter("kind = noun")`.
 
 from __future__ import annotations
 
-import contextlib
 import datetime
 import decimal
 import numbers
@@ -43,7 +42,7 @@ FilterLike: TypeAlias = "Filter | Mapping[str, Any] | str"
 
 _CLAUSES = frozenset(("must", "should", "must_not", "min_should"))
 #: Tables and dictionaries can store values of these types in different forms.
-WITH_SEVERAL_FORMS = (np.float32, np.float16, np.datetime64, decimal.Decimal, datetime.datetime)
+WITH_SEVERAL_FORMS = (np.float32, np.float16, decimal.Decimal)
 #: Each fraction in a list needs a condition, and a filter has at most 10,000 of them.
 _FRACTIONS_MAX = 4000
 
@@ -156,7 +155,7 @@ class Field:
 
     def __eq__(self, value: Scalar) -> Filter:  # type: ignore[override]
         """Matches a string, an integer, a boolean or a number. Types must be the same: 1 does not
-        equal True or "1"."""
+        equal True or "1". Equal times match, whatever their zones are."""
         if value is None:
             raise TypeError("use Field.is_null() or Field.is_empty() instead of == None")
         if _is_stored_as_float(value):
@@ -185,9 +184,12 @@ class Field:
     __ror__ = __rand__
 
     def _compare(self, name: str, value: Ordered | None) -> Filter:
+        return self._check("range", {name: self._bound(name, value)})
+
+    def _bound(self, name: str, value: Ordered | None) -> object:
         if value is None or value != value:  # NaT would become null, which means no bound.
             raise InvalidError(f"{self.path}: expected a number or a date, got {value!r}")
-        return self._check("range", {name: _with_both_forms(name, value)})
+        return _with_both_forms(name, value)
 
     def range(self, *, gt: Ordered | None = None, gte: Ordered | None = None,
               lt: Ordered | None = None, lte: Ordered | None = None) -> Filter:
@@ -197,7 +199,7 @@ class Field:
         Filter({'key': 'year', 'range': {'gte': 1990, 'lt': 2000}})
         """
         bounds = _bounds(gt, gte, lt, lte)
-        return self._check("range", {name: _with_both_forms(name, value) for name, value in bounds.items()})
+        return self._check("range", {name: self._bound(name, value) for name, value in bounds.items()})
 
     def _match(self, name: str, value: object, **options: bool) -> Filter:
         return self._check("match", {name: value} | {option: True for option, is_set in options.items() if is_set})
@@ -212,8 +214,7 @@ class Field:
         return self._check("match", {"except": _items(values, "notin")})
 
     def text(self, text: str, *, typos: bool = False) -> Filter:
-        """Matches strings that contain `text`. With an index of type "text", matches strings that
-        contain all words of `text`. With `typos`, it always compares words, which may have typing errors."""
+        """Matches strings that contain all words of `text`. With `typos`, they may have typing errors."""
         return self._match("text", text, typos=typos)
 
     def text_any(self, text: str, *, typos: bool = False) -> Filter:
@@ -221,8 +222,7 @@ class Field:
         return self._match("text_any", text, typos=typos)
 
     def phrase(self, text: str) -> Filter:
-        """Matches strings that contain `text`. With an index of type "text" that has
-        `phrase_matching`, matches the words of `text` in the same order."""
+        """Matches strings that contain the words of `text` next to each other, in the same order."""
         return self._check("match", {"phrase": text})
 
     def prefix(self, text: str, *, ignore_case: bool = False) -> Filter:
@@ -342,11 +342,6 @@ def _forms(value: Any) -> list[Any]:
         if is_whole(value) and not isinstance(number, int):  # It may be an id, so it is not rounded.
             return [number if is_short(value) else str(value), f"{value:f}"]
         return [number] if is_short(value) else [number, str(value)]
-    if isinstance(value, np.datetime64) and value.dtype == "datetime64[ns]" and not np.isnat(value):
-        return [value, str(value).removesuffix("000").removesuffix(".000000")]
-    if isinstance(value, datetime.datetime) and value.tzinfo is not None:
-        with contextlib.suppress(OverflowError):
-            return [value, value.astimezone(datetime.UTC).isoformat().replace("+00:00", "Z")]
     return [value]
 
 

@@ -48,6 +48,9 @@ struct KeyScan {
     std::string name;  // of the test: scans with the same name and range find the same rows
     // After it has returned an error, it always does, and the rows found are incomplete.
     std::function<base::Status()> check_stop = [] { return base::Status(); };
+    // May be null. Returns the length of a prefix of the key with which no key passes, or 0. A
+    // segment skips these keys.
+    std::function<size_t(std::string_view key)> failing_prefix = nullptr;
 
     bool passes(std::string_view key) const {
         return range.contains(key) && check_stop().ok() && test(key);

@@ -28,6 +28,19 @@ Result<OrdinalRange> ordinals_of(const FieldSection& section, const KeyRange& ra
     return out;
 }
 
+// Returns the ordinal after the keys that the scan can skip from `first` on. Skipping only a few
+// keys would be slower than reading them.
+Result<uint32_t> skip_failing(const FieldSection& section, const KeyScan& scan, uint32_t first) {
+    constexpr uint32_t kSkippedMin = 16;
+    if (!scan.failing_prefix) return first;
+    GRAPE_ASSIGN(const auto held, section.key(first));
+    const size_t bytes = scan.failing_prefix(held.key());
+    if (bytes == 0) return first;
+    GRAPE_ASSIGN(const OrdinalRange failing,
+                 ordinals_of(section, prefix_range(held.key().substr(0, bytes))));
+    return failing.last > first && failing.last - first >= kSkippedMin ? failing.last : first;
+}
+
 // Returns the ordinals of the keys that exist.
 Result<std::vector<uint32_t>> ordinals_of(const FieldSection& section,
                                           const std::vector<std::string>& keys) {
@@ -82,11 +95,14 @@ class Finder {
     Status operator()(const KeyScan& scan) {
         GRAPE_ASSIGN(const OrdinalRange ordinals, ordinals_of(section_, scan.range));
         constexpr uint32_t kKeysPerCheck = 256;
-        for (uint64_t first = ordinals.first; first < ordinals.last; first += kKeysPerCheck) {
+        for (uint32_t first = ordinals.first; first < ordinals.last;) {
             GRAPE_TRY(scan.check_stop());
-            const auto last =
-                static_cast<uint32_t>(std::min<uint64_t>(first + kKeysPerCheck, ordinals.last));
-            GRAPE_TRY(find_keys({static_cast<uint32_t>(first), last}, scan.test));
+            GRAPE_ASSIGN(uint32_t next, skip_failing(section_, scan, first));
+            if (next == first) {
+                next += std::min(kKeysPerCheck, ordinals.last - first);
+                GRAPE_TRY(find_keys({first, next}, scan.test));
+            }
+            first = next;
         }
         return {};
     }

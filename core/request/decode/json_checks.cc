@@ -1,5 +1,8 @@
 #include "core/request/decode/json_checks.h"
 
+#include <algorithm>
+
+#include "core/base/datetime.h"
 #include "core/index/text/patterns.h"
 #include "core/request/decode/text_values.h"
 
@@ -57,6 +60,11 @@ Result<std::vector<MatchScalar>> read_scalars(const JsonValue& value, const Fiel
     return out;
 }
 
+bool is_time(const MatchScalar& value) {
+    const auto* text = std::get_if<std::string>(&value);
+    return text != nullptr && base::parse_instant(*text).has_value();
+}
+
 Result<Check> read_text_match(std::string_view name, const JsonValue& value, const FieldPath& at,
                               bool typos) {
     using Kind = query::MatchText::Kind;
@@ -68,6 +76,7 @@ Result<Check> read_text_match(std::string_view name, const JsonValue& value, con
                                     : Kind::substring;
     GRAPE_ASSIGN(out.text, read_string(value, at));
     out.typos = typos;
+    out.compares_words = !typos && out.kind != Kind::prefix && out.kind != Kind::substring;
     if (typos) GRAPE_TRY(check_text_with_typos(out.text, at.text()));
     return Check(std::move(out));
 }
@@ -137,12 +146,14 @@ Result<Check> read_match(const JsonValue& value, const FieldPath& at, FilterBudg
         return read_pattern(kind, only->second, here, ignores_case == true, budget);
     if (kind == "value") {
         GRAPE_ASSIGN(MatchScalar scalar, read_scalar(only->second, here));
+        if (is_time(scalar)) return Check(query::MatchAny{{std::move(scalar)}, true});
         return Check(query::MatchValue{std::move(scalar)});
     }
     if (kind == "any" || kind == "except") {
         GRAPE_ASSIGN(auto scalars, read_scalars(only->second, here, budget));
-        if (kind == "any") return Check(query::MatchAny{std::move(scalars)});
-        return Check(query::MatchExcept{std::move(scalars)});
+        const bool has_times = std::ranges::any_of(scalars, is_time);
+        if (kind == "any") return Check(query::MatchAny{std::move(scalars), has_times});
+        return Check(query::MatchExcept{std::move(scalars), has_times});
     }
     return read_text_match(kind, only->second, here, typos == true);
 }

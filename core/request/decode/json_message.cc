@@ -1,6 +1,7 @@
 #include "core/request/decode/json_message.h"
 
 #include "core/request/decode/field_rules.h"
+#include "core/request/decode/slips.h"
 #include "core/request/json_object.h"
 #include "core/request/validate.h"
 
@@ -75,6 +76,16 @@ Status unknown_member(std::string_view name, const FieldPath& at, const MessageT
         .because(base::Reason::unknown_member);
 }
 
+std::vector<std::string_view> names_of_fields(const MessageType& type) {
+    std::vector<std::string_view> out;
+    any_field(type, [&out](const Field& field) {
+        out.push_back(field.name);
+        return false;
+    });
+    for (const std::string_view each : words_of(type.unsupported)) out.push_back(each);
+    return out;
+}
+
 Status check_members(const JsonValue& object, const FieldPath& at, const MessageType& type,
                      const Context& context) {
     for (const auto& [name, value] : object.members()) {
@@ -89,6 +100,8 @@ Status check_members(const JsonValue& object, const FieldPath& at, const Message
             if (!asks_for_nothing(value)) return unsupported(member);
         } else if (!context.ignores_unknown) {
             return unknown_member(name, at, type);
+        } else if (!asks_for_nothing(value)) {
+            GRAPE_TRY(refuse_slip(name, names_of_fields(type), at));
         }
     }
     return {};

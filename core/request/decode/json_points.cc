@@ -6,6 +6,7 @@
 #include "core/request/decode/json_vector.h"
 #include "core/request/decode/message_fields.h"
 #include "core/request/decode/point_columns.h"
+#include "core/request/decode/slips.h"
 #include "core/request/validate.h"
 
 namespace grape::request::decode {
@@ -73,8 +74,9 @@ Status read(const Json& value, const Place& place, std::vector<PointInput>& out,
         value, {place.at, place.context, {.max = limits::points_per_request_max}},
         [&out](const Json& item, const Place& here) {
             PointInput& point = out.emplace_back();
-            point.lacks_vector =
-                here.context.ignores_unknown && find_member(item, "vector") == nullptr;
+            point.lacks_vector = here.context.ignores_unknown &&
+                                 find_member(item, "vector") == nullptr &&
+                                 find_member(item, "vectors") == nullptr;
             return read_message(item, here.at, type_of<PointInput>(), here.context, &point);
         }));
     return check_if_versions(out, place.at.text());
@@ -86,11 +88,9 @@ Status read(const Json& value, const Place& place, std::vector<PointInput>& out,
 }
 
 Status read(const Json& value, const Place& place, std::vector<PointInput>& out, as::Columns) {
-    // To ignore these two slips would erase payloads, or drop a condition.
-    const bool has_slip = value.find("payload") != nullptr || value.find("if_version") != nullptr;
-    GRAPE_TRY(place.context.ignores_unknown && !has_slip
-                  ? expect_kind(value, JsonKind::object, place.at)
-                  : check_members(value, place.at, {"ids", "vectors", "payloads", "if_versions"}));
+    const Names members = {"ids", "vectors", "payloads", "if_versions"};
+    GRAPE_TRY(place.context.ignores_unknown ? refuse_slips(value, members, place.at)
+                                            : check_members(value, place.at, members));
     GRAPE_ASSIGN(const Json* ids, require_member(value, "ids", place.at));
     const auto with = [&](std::string_view name, const auto& read) -> Status {
         const Json* column = find_member(value, name);

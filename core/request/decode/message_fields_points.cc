@@ -12,7 +12,7 @@ namespace {
 
 constexpr Field kPointInput[] = {
     field<&PointInput::id>("id", 0, {.mandatory = true}),
-    field<&PointInput::vectors>("vector", 1),
+    field<&PointInput::vectors>("vector", 1, {.alias = "vectors"}),
     field<&PointInput::payload, as::Payload>("payload", 2),
     field<&PointInput::if_version>("if_version", 3),
 };
@@ -21,7 +21,7 @@ constexpr Field kUpsertPoints[] = {
     field<&UpsertPoints::points, as::Points>("points", 1),
     field<&UpsertPoints::points, as::Columns>("batch", 2),
     field<&UpsertPoints::mode>("update_mode", 3),
-    field<&UpsertPoints::update_filter, as::Filter>("update_filter", 4),
+    field<&UpsertPoints::update_filter, as::UpdateFilter>("update_filter", 4),
 };
 constexpr Field kPointSelection[] = {
     field<&PointSelection::ids>("points", 0),
@@ -36,7 +36,7 @@ constexpr Field kUpdateVectors[] = {
     field<&UpdateVectors::collection, as::CollectionName>("collection_name", 0,
                                                           {.mandatory = true}),
     field<&UpdateVectors::points, as::PointVectors>("points", 1, {.mandatory = true}),
-    field<&UpdateVectors::update_filter, as::Filter>("update_filter", 2),
+    field<&UpdateVectors::update_filter, as::UpdateFilter>("update_filter", 2),
 };
 constexpr Field kDeleteVectors[] = {
     field<&DeleteVectors::collection, as::CollectionName>("collection_name", 0,

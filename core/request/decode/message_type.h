@@ -29,7 +29,6 @@ struct Context {
     // The collection of the batch that an operation is part of; null outside of batches.
     const std::string* batch_collection = nullptr;
     bool ignores_unknown = false;  // unknown members in JSON are not errors
-    bool guards_filters = false;   // see filter_guard.h
     // Reserves memory for what is made of blobs, because a request can use a blob many times. May
     // be null.
     base::MemoryHold* memory = nullptr;

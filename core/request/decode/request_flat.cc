@@ -86,7 +86,7 @@ Status decode_request_flatbuffers(std::span<const uint8_t> message,
     const FieldPath root;
     if (kind == 0 || kind > operations.size()) return unknown_kind(kind, FieldPath(root, "body"));
     const Alternative& operation = operations[kind - 1];
-    Context context{.blobs = blobs, .guards_filters = in->guard_filters(), .memory = memory};
+    Context context{.blobs = blobs, .memory = memory};
     context.text_left = context.text_max = message.size() + kSharedTextMax;
     GRAPE_ASSIGN(out.write, read_write_options(in->write()));
     GRAPE_TRY(read_table(static_cast<const flatbuffers::Table*>(in->body()), root, operation.type(),

@@ -72,7 +72,6 @@ struct Envelope {
     const JsonValue* body = nullptr;
     WriteOptions write;
     std::optional<uint64_t> transaction;
-    bool guards_filters = false;
 };
 
 // Reads an option of the request, such as `durability`. Returns false if the member is not an
@@ -85,7 +84,7 @@ Result<bool> read_option(const std::string& name, const JsonValue& value, Envelo
     if (name == "transaction") {
         GRAPE_ASSIGN(out.transaction, read_integer(value, at));
     } else if (!is_write) {
-        GRAPE_ASSIGN(out.guards_filters, read_bool(value, at));
+        GRAPE_TRY(read_bool(value, at).status());  // it has no effect
     } else {
         GRAPE_TRY(name == "durability" ? read_durability(value, out.write)
                                        : read_idempotency_key(value, out.write));
@@ -173,10 +172,8 @@ Result<Request> decode_request(const JsonValue& root, std::span<const RequestBlo
     Request request;
     request.write = std::move(envelope.write);
     request.transaction = envelope.transaction.value_or(0);
-    Context context{.blobs = checked,
-                    .ignores_unknown = unknown == UnknownMembers::ignored,
-                    .guards_filters = envelope.guards_filters,
-                    .memory = memory};
+    Context context{
+        .blobs = checked, .ignores_unknown = unknown == UnknownMembers::ignored, .memory = memory};
     GRAPE_TRY(read_message(*envelope.body, FieldPath(), envelope.operation->type(), context,
                            envelope.operation->emplace(&request.body)));
     GRAPE_TRY(read_layout(*envelope.body, request.body));

@@ -92,8 +92,13 @@ Status from_text(std::string_view text, const FieldPath& at, std::string& out, a
 }
 
 Status from_tree(const JsonValue& value, const Place& place, FilterPtr& out, as::SelectionFilter) {
-    if (place.context.guards_filters) GRAPE_TRY(guard_filter(value, place.at));
     GRAPE_ASSIGN(out, read_filter(value, place.at, place.context));
+    return guard_filter(value, *out, place.at);
+}
+
+Status from_tree(const JsonValue& value, const Place& place, FilterPtr& out, as::UpdateFilter) {
+    GRAPE_TRY(from_tree(value, place, out, as::SelectionFilter{}));
+    if (out->empty()) out = nullptr;
     return {};
 }
 

@@ -32,6 +32,8 @@ base::Status from_tree(const base::JsonValue& value, const Place& place, FilterP
 base::Status from_tree(const base::JsonValue& value, const Place& place, FilterPtr& out,
                        as::SelectionFilter);
 base::Status from_tree(const base::JsonValue& value, const Place& place, FilterPtr& out,
+                       as::UpdateFilter);
+base::Status from_tree(const base::JsonValue& value, const Place& place, FilterPtr& out,
                        as::IdfCorpus);
 base::Status from_tree(const base::JsonValue& value, const Place& place, base::JsonValue& out,
                        as::Object);

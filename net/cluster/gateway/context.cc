@@ -67,8 +67,8 @@ Status Context::wait_for_split() const {
     return host.latest_catalogue(kUnavailableMs).status();
 }
 
-Result<raft::Data> encode_for_shard(const request::Request& part) {
-    raft::Data bytes = host::encode_request(part);
+Result<raft::Data> encode_for_shard(const request::Request& part, uint64_t format) {
+    raft::Data bytes = host::encode_request(part, format);
     if (bytes->size() <= host::kCommandBytesMax) return bytes;
     return Status::make_limit("the request is too large for a cluster (maximum ",
                               host::kCommandBytesMax, " bytes for each shard)");

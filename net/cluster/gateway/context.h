@@ -75,7 +75,7 @@ base::Result<reply::ReplyTo<Read>> get_from(const Place& place, Read body) {
 }
 
 // Returns Code::limit if the request is too large for a shard.
-base::Result<raft::Data> encode_for_shard(const request::Request& part);
+base::Result<raft::Data> encode_for_shard(const request::Request& part, uint64_t format = kFormat);
 
 // A database in memory, for work that does not belong to one shard.
 using Scratch = std::unique_ptr<engine::Database>;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "core/engine/negations.h"
 #include "core/engine/read/reply_size.h"
 #include "net/cluster/gateway/changes.h"
 #include "net/cluster/gateway/examples.h"
@@ -190,6 +191,13 @@ Result<reply::Reply> execute(host::Host& host, const Defaults& defaults,
         return Status::make_unsupported("transaction: not supported in a cluster; use ",
                                         "batch_update within one shard, or if_version");
     }
+    GRAPE_TRY(engine::check_negations(request, [&](const request::RequestBody& own) -> Body {
+        const uint64_t timeout_s =
+            request.timeout_s != 0 ? request.timeout_s : kUnavailableMs / 1000;
+        const request::Request read = {own, {}, 0, 0, timeout_s, true};
+        GRAPE_ASSIGN(reply::Reply found, execute(host, defaults, read, consistency));
+        return std::move(found.body);
+    }));
     const Context context = {host, consistency, request};
     Body body = run_with_current_catalogue({context, defaults});
     while (body.status().code() == base::Code::retry) {  // a read has met a split

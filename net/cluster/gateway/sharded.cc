@@ -223,6 +223,8 @@ std::vector<Outcome> Sharded::run(std::vector<Call> calls, Level level) const {
 
 // Short reads of this node's replicas run on this thread, which saves encoding and other threads.
 void Sharded::run_here(std::vector<Errand>& errands, Level level, bool is_check) const {
+    // Only encoding gives filters the meaning that they have on the other replicas.
+    if (catalogue_->format <= 5) return;
     const NodeId self = context_.host.view()->self;
     std::vector<std::pair<Errand*, std::shared_ptr<const host::ShardData>>> own;
     std::vector<Call> barriers;
@@ -256,7 +258,7 @@ void Sharded::run_anywhere(std::vector<Errand>& errands, Level level, bool is_ch
     std::vector<Call> calls;
     for (Errand& each : errands) {
         if (each.reply) continue;
-        Result<raft::Data> bytes = encode_for_shard(each.request);
+        Result<raft::Data> bytes = encode_for_shard(each.request, catalogue_->format);
         const Status valid =
             bytes.ok() && is_write(level) ? host::check_command(**bytes) : bytes.status();
         if (!valid.ok()) {

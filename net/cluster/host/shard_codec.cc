@@ -32,6 +32,13 @@ GRAPE_ENUM_FORM(vector::VectorKind, dense, sparse);
 #undef GRAPE_ENUM_FORM
 
 template <>
+inline constexpr size_t grape::net::cluster::kSizeInFormat5<grape::query::MatchAny> = 1;
+template <>
+inline constexpr size_t grape::net::cluster::kSizeInFormat5<grape::query::MatchExcept> = 1;
+template <>
+inline constexpr size_t grape::net::cluster::kSizeInFormat5<grape::query::MatchText> = 3;
+
+template <>
 struct grape::net::cluster::Form<float> {
     static void write(Writer& out, float value) {
         base::append_le(out.bytes, std::bit_cast<uint32_t>(value));
@@ -141,8 +148,9 @@ struct grape::net::cluster::Form<grape::reply::ReplyMemory> {
 
 namespace grape::net::cluster::host {
 
-raft::Data encode_request(const request::Request& request) {
+raft::Data encode_request(const request::Request& request, uint64_t format) {
     Writer out;
+    out.has_format_5 = format <= 5;
     if (needs_zero_vector_mark(request)) out.bytes += kZeroVectorMark;
     out.put(request);
     return std::make_shared<const std::string>(std::move(out.bytes));

@@ -26,7 +26,8 @@ struct ShardReply {
 // begins with it.
 inline constexpr char kCheckMark = '\0';
 
-raft::Data encode_request(const request::Request& request);
+// In the format 5, filters compare times and words as version 0.5 does.
+raft::Data encode_request(const request::Request& request, uint64_t format = kFormat);
 base::Result<request::Request> decode_request(std::string_view bytes);
 // Must succeed before a write is appended to a log: an entry that the replicas cannot store or
 // decode would stop all of them, also after a restart.

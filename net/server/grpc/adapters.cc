@@ -212,9 +212,19 @@ JsonValue optimizer_status_from_rest(const JsonValue& value) {
     return value.is(JsonKind::object) ? value : object_with("ok", JsonValue::of(true));
 }
 
+// Protobuf cannot tell an empty list from a missing one, but the guard of writes does.
+Status filter_to_rest(JsonValue& filter) {
+    std::erase_if(filter.members(), [](const JsonValue::Member& member) {
+        return (member.first == "should" || member.first == "must_not") &&
+               member.second.items().empty();
+    });
+    return {};
+}
+
 constexpr std::pair<std::string_view, Adapters> kAdapters[] = {
     {"google.protobuf.Timestamp", {timestamp_to_rest, timestamp_from_rest}},
     {"Vector", {vector_to_rest}},
+    {"Filter", {filter_to_rest}},
     {"SearchPoints", {search_to_rest}},
     {"SearchPointGroups", {search_to_rest}},
     {"RecommendPoints", {recommendation_to_rest}},

@@ -119,35 +119,28 @@ def delete_removes_points_or_the_collection(folder):
     grape(folder, "delete", "db", "c", "--collection", code=3, text="no collection 'c'")
 
 
-def empty_parts_of_filters_give_a_warning(folder):
+def empty_lists_beside_real_conditions_are_accepted(folder):
     words(folder, [{"n": 1}, {"n": -1e300}, {"n": "a"}, {}])
     some, none = {"has_id": [0, 1, 2]}, {"conditions": [], "min_count": 1}
-    for number, (given, points, warning) in enumerate([
-            ({"must": [some], "should": [], "must_not": []}, 3, "filter.should has no value"),
-            ({"must": [some, {"should": []}]}, 3, "filter.must[1].should has no value, so it matches every point"),
-            ({"must": [some, {"must": None, "should": None}]}, 3, "filter.must[1] has no value"),
-            ({"must_not": {"should": []}}, 0, "filter.must_not.should"),
-            ({"must": {"nested": {"key": "n", "filter": {"must": "a = 1", "should": []}}}}, 0, "nested.filter.should"),
-            ({"must": some, "min_should": none}, 0, "min_should.conditions has no value, so it matches no point"),
-            ({"must_not": {"key": "n", "range": {"lt": None}}}, 2, "range has no value, so it matches every number"),
-            ({"must_not": [{"key": "n", "values_count": {}}]}, 0, "filter.must_not[0].values_count")]):
+    for number, (given, points) in enumerate([
+            ({"must": [some], "should": [], "must_not": []}, 3),
+            ({"must": some, "must_not": {"has_id": []}}, 3),
+            ({"must": {"nested": {"key": "n", "filter": {"must": "a = 1", "should": []}}}}, 0),
+            ({"must": some, "min_should": none}, 0)]):
         option = ["--filter", json.dumps(given)]
         assert grape(folder, "count", "db", "c", *option).out == f"{points}\n", given
         result = grape(folder, "set-payload", "db", "c", json.dumps({"seen": number}), *option, "--json").json()
-        assert result["changed"] == points and warning in result["warnings"][0], result
-    done = grape(folder, "delete", "db", "c", "--filter", json.dumps({"must": some, "should": []}),
-                 text="warning: filter.should has no value")
-    assert done.out == "deleted 3 points\n"
+        assert result == {"changed": points}, given
 
 
 def missing_values_that_select_more_points_are_refused(folder):
     fill(folder)
     some, unbounded = {"has_id": [1]}, {"key": "n", "range": {"lt": None}}
-    for given in ({"should": []}, {"must": None}, {"should": [some, {"should": []}]}):
+    for given in ({"should": []}, {"must": None}, {"should": [some, {}]}, {"must_not": {"has_id": []}}):
         grape(folder, "delete", "db", "c", "--filter", json.dumps(given), code=2, text="use --all")
     for given in ({"must": unbounded}, {"must": [some, unbounded], "should": []}, {"must_not": {"must_not": unbounded}},
                   {"must": {"key": "n", "values_count": {}}}, {"must": [some, {"has_id": None}]},
-                  {"must": some, "must_not": {"min_should": {"conditions": [], "min_count": 1}}},
+                  {"must": [some, {"should": []}]}, {"must_not": unbounded},
                   {"must": {"nested": {"key": "n", "filter": {"should": []}}}}):
         grape(folder, "delete", "db", "c", "--filter", json.dumps(given), code=4)
     assert count(folder) == 4

@@ -5,6 +5,7 @@ Compares random expressions with an evaluator in Python, on points with random p
 
 import os
 import random
+import re
 
 from cli_support import grape, make, on_terminal, write_lines
 
@@ -59,6 +60,9 @@ def comparison(random_):
     def any_text(test):
         return lambda field: any(isinstance(v, str) and test(v) for v in elements(field))
 
+    def has_word(value):
+        return part.lower() in re.findall(r"\w+", value.lower())
+
     def equal(field):
         return any(same(v, value) for v in elements(field))
 
@@ -73,9 +77,9 @@ def comparison(random_):
         (f">= {number!r}", any_number(lambda a, b: a >= b)),
         (f"in ({listed})", listed_in),
         (f"NOT IN ({listed})", lambda field: not listed_in(field)),
-        (f"contains {quoted(part, random_)}", any_text(lambda v: part in v)),
+        (f"contains {quoted(part, random_)}", any_text(has_word)),
         (f"not contains {quoted(part, random_)}",
-         lambda field: not any_text(lambda v: part in v)(field)),
+         lambda field: not any_text(has_word)(field)),
         (f"starts with {quoted(part, random_)}", any_text(lambda v: v.startswith(part))),
         ("is null", lambda field: field is None or isinstance(field, list) and None in field),
         ("is not null",
@@ -209,6 +213,8 @@ def a_misspelt_field_does_not_select_all_points_for_a_write(folder):
     points = [{"id": n, "vector": [1], "payload": {"domain": "animal"}} for n in range(3)]
     grape(folder, "import", "db", "c", write_lines(folder, points), "--create")
     grape(folder, "delete", "db", "c", "--where", "domian != animal", code=4, text="did you mean")
+    grape(folder, "delete", "db", "c", "--where", "domain != 12345", code=4, text="compared with a number")
+    grape(folder, "count", "db", "c", "--where", "domain = 12345", text="values are text; write it in quotes")
     seen = grape(folder, "set-payload", "db", "c", '{"domain2": 1}', "--where", "domain2 is empty")
     assert seen.out == "changed 3 points\n"
 

@@ -30,28 +30,20 @@ support::Exit delete_collection(const std::string& collection, Session& session,
 support::Exit change_points(const syntax::Arguments& arguments, const char* operation,
                             const std::string& members, const std::string& done,
                             support::Output& out) {
-    std::vector<std::string> warnings;
-    const std::string chosen = requests::chosen_points(arguments, warnings);
+    const std::string chosen = requests::chosen_points(arguments);
     Session session(arguments, requests::Access::write);
-    requests::refuse_misspelt_fields(arguments, session);
-    std::string request =
+    const std::string request =
         request_text(operation, arguments.text("COLLECTION"), support::cat(chosen, members));
-    request.insert(1, "\"guard_filters\":true,");
     uint64_t points = 0;
     try {
         points = session.request(request)["points"].number();
     } catch (const support::Failure& failure) {
         if (failure.reason() != "filter_matches_all") throw;
-        throw arguments.wrong("--filter: matches all points; use --all if you mean that");
+        throw requests::matches_all_points(arguments);
     }
     if (points == 0) requests::hint_at_fields(arguments, session, out);
     session.close();
-    for (const std::string& each : warnings) out.hint("warning: " + each);
-    const std::string listed =
-        warnings.empty()
-            ? ""
-            : support::cat(",\"warnings\":[", support::join(warnings, ",", support::quote), "]");
-    out.line(out.json() ? support::cat("{\"", done, "\":", points, listed, "}")
+    out.line(out.json() ? support::cat("{\"", done, "\":", points, "}")
                         : support::cat(done, " ", support::points_text(points)));
     return support::Exit::ok;
 }

@@ -37,67 +37,41 @@ std::string filter_text(const syntax::Arguments& arguments) {
     return text;
 }
 
-bool is_clause(std::string_view name) {
-    return name == "must" || name == "should" || name == "must_not" || name == "min_should";
-}
-
-// Returns a part with the same meaning that the library's guard does not take for a missing value,
-// or null. `name` is the member that has the part. No replacement hides that a filter matches all
-// points. A range without bounds is true for more points than any intended one, and an empty
-// min_should for fewer, so each is accepted only where the write then changes fewer points.
-const char* replacement_for(const support::Json& part, std::string_view name, bool is_negated) {
-    if (part.is(base::JsonKind::array)) {
-        if (!part.elements().empty()) return nullptr;
-        if (name == "should") return "[{}]";
-        return name == "conditions" && !is_negated ? R"([{"must_not":{}}])" : nullptr;
-    }
-    const auto members = part.members();
-    const auto is_null = [](const auto& each) { return each.second.is(base::JsonKind::null); };
-    if (!part.is(base::JsonKind::object) || !std::ranges::all_of(members, is_null)) return nullptr;
-    if (is_negated && name == "range") return R"({"gte":-1.7976931348623157e308})";
-    if (is_negated && name == "values_count") return R"({"gte":0})";
-    const auto has_clause = [](const auto& each) { return is_clause(each.first); };
-    return !members.empty() && std::ranges::all_of(members, has_clause) ? R"({"must":[]})"
-                                                                        : nullptr;
-}
-
-// Applies replacement_for() to all parts of a filter, and adds a warning for each replacement.
-std::string without_empty_parts(const support::Json& part, std::string_view name,
-                                const std::string& path, bool is_negated,
-                                std::vector<std::string>& warnings) {
-    if (const char* replacement = replacement_for(part, name, is_negated)) {
-        warnings.push_back(support::cat(path, " has no value, so it matches ",
-                                        name == "conditions" ? "no point"
-                                        : name == "range"    ? "every number"
-                                                             : "every point"));
-        return replacement;
-    }
-    const bool is_array = part.is(base::JsonKind::array);
-    const bool has_conditions = name.empty() || is_clause(name) || name == "conditions" ||
-                                name == "nested" || name == "filter";
-    if (!has_conditions || (!is_array && !part.is(base::JsonKind::object)))
-        return std::string(part.raw());
-    std::string inner;
-    size_t position = 0;
-    for (const support::Json& each : part.elements()) {
-        const std::string here = support::cat(path, '[', position++, ']');
-        inner += support::cat(inner.empty() ? "" : ",",
-                              without_empty_parts(each, "", here, is_negated, warnings));
-    }
-    for (const auto& [key, each] : part.members()) {
-        inner += support::cat(inner.empty() ? "" : ",", support::quote(key), ":",
-                              without_empty_parts(each, key, support::cat(path, '.', key),
-                                                  is_negated != (key == "must_not"), warnings));
-    }
-    return support::cat(is_array ? '[' : '{', inner, is_array ? ']' : '}');
-}
-
 // The user may have meant one key with dots.
 std::string advice_for(const std::string& field, std::vector<std::string> known) {
     if (std::ranges::count(known, field) != 0)
         return support::cat("; did you mean ", path_of_key(field), " with its quotes?");
     std::ranges::transform(known, known.begin(), path_of_key);
     return support::did_you_mean(first_key(field), known);
+}
+
+// `condition` is a part of the JSON that --where stands for.
+void hint_at_types(const base::JsonValue& condition, Session& session, const support::Output& out) {
+    const base::JsonValue* key = condition.find("key");
+    if (key == nullptr) {
+        for (const auto& [name, clause] : condition.members()) {
+            if (name == "must_not") continue;
+            for (const base::JsonValue& each : clause.items()) hint_at_types(each, session, out);
+        }
+        return;
+    }
+    const base::JsonValue* check = condition.find("match");
+    if (check == nullptr) check = condition.find("range");
+    if (check == nullptr) return;
+    const base::JsonValue& given = check->members().front().second;
+    const base::JsonValue& value = given.is(base::JsonKind::array) ? given.items().front() : given;
+    const std::set<std::string> types = index_types(key->as_string(), session);
+    const bool has_numbers = types.contains("integer") || types.contains("float");
+    const bool is_text = value.is(base::JsonKind::string);
+    const bool fits =
+        value.is_number() ? has_numbers : types.contains(is_text ? "keyword" : "bool");
+    if (fits || types.empty()) return;
+    out.hint(support::cat("'", key->as_string(), "' is compared with ", value.kind_name(),
+                          ", but its first values are ",
+                          has_numbers                 ? "numbers; write them without quotes"
+                          : types.contains("keyword") ? "text; write it in quotes"
+                          : types.contains("bool")    ? "true or false, without quotes"
+                                                      : "objects"));
 }
 
 }  // namespace
@@ -107,7 +81,7 @@ std::string filter_member(const syntax::Arguments& arguments) {
     return support::cat(",\"filter\":", filter_text(arguments));
 }
 
-std::string chosen_points(const syntax::Arguments& arguments, std::vector<std::string>& warnings) {
+std::string chosen_points(const syntax::Arguments& arguments) {
     const std::vector<std::string> ids = arguments.list("ID");
     const bool filtered = arguments.has("where") || arguments.has("filter");
     if (int{!ids.empty()} + int{filtered} + int{arguments.has("all")} != 1) {
@@ -116,37 +90,20 @@ std::string chosen_points(const syntax::Arguments& arguments, std::vector<std::s
     if (!ids.empty()) return support::cat("\"points\":", id_list(ids));
     if (!filtered) return "\"filter\":{}";
     const std::string text = filter_text(arguments);
-    // Parsing also limits the depth. The library reports what is wrong.
+    // The library allows {} and {"must": []}, but here they take --all. It reports other problems.
     const base::Result<base::JsonValue> read = base::parse_json(text);
-    if (!read.ok()) return "\"filter\":" + text;
-    // The guard of the library allows {}, but here that takes --all.
-    if (read->members().empty()) {
-        throw arguments.wrong("--filter: matches all points; use --all if you mean that");
-    }
-    return "\"filter\":" +
-           without_empty_parts(support::Json::of(text), "", "filter", false, warnings);
+    const auto is_unset = [](const base::JsonValue::Member& each) {
+        return each.second.is(base::JsonKind::null) ||
+               (each.second.is(base::JsonKind::array) && each.second.items().empty());
+    };
+    if (read.ok() && std::ranges::all_of(read->members(), is_unset))
+        throw matches_all_points(arguments);
+    return "\"filter\":" + text;
 }
 
-void refuse_misspelt_fields(const syntax::Arguments& arguments, Session& session) {
-    if (!arguments.has("where")) return;
-    const where::Filter filter = where_of(arguments);
-    std::vector<std::string> known = field_names(session);
-    // set-payload may select the points that do not have its new field yet.
-    const std::string payload = arguments.text("PAYLOAD");
-    for (const auto& [name, value] : support::Json::or_null(payload).members())
-        known.push_back(name);
-    for (const std::string& field : filter.fields) {
-        const std::string key = first_key(field);
-        if (std::find(known.begin(), known.end(), key) != known.end()) continue;
-        const std::string advice = advice_for(field, known);
-        if (advice.empty() || !index_types(field, session).empty()) continue;
-        const support::Json counted =
-            session.on_collection("count_points", "\"filter\":" + filter.json);
-        if (counted["count"].number() == 0) return;
-        throw support::Failure(support::Exit::invalid,
-                               support::cat("--where: no point has a value for '", key, "'", advice,
-                                            " To skip this check, use --filter"));
-    }
+support::Failure matches_all_points(const syntax::Arguments& arguments) {
+    return arguments.wrong(support::cat(arguments.has("where") ? "--where" : "--filter",
+                                        ": matches all points; use --all if you mean that"));
 }
 
 void hint_at_fields(const syntax::Arguments& arguments, Session& session,
@@ -157,6 +114,10 @@ void hint_at_fields(const syntax::Arguments& arguments, Session& session,
     if (fields.empty() || out.json()) return;
     const std::vector<std::string> known = field_names(session);
     if (known.empty()) return;
+    if (arguments.has("where")) {
+        const base::Result<base::JsonValue> filter = base::parse_json(where_of(arguments).json);
+        if (filter.ok()) hint_at_types(*filter, session, out);
+    }
     for (const std::string& field : fields) {
         const std::string key = first_key(field);
         if (std::find(known.begin(), known.end(), key) != known.end()) continue;

@@ -160,7 +160,6 @@ impl<'c, R: Members, T> Call<'c, R, T> {
                 out.member("transaction", &self.on.transaction);
                 out.member("durability", &self.durability);
                 out.member("idempotency_key", &self.idempotency_key);
-                out.member("guard_filters", &out.guards_filters.then_some(true));
             }),
         }
         match out.error.take() {

@@ -79,8 +79,7 @@ impl Error {
         if subject == Some(Subject::Collection) && field == "collection_name" {
             message = message[field.len() + 1..].trim_start().into(); // It contains the name.
         } else if reason == "filter_matches_all" {
-            let all = "Filter::json(json!({}))";
-            message = format!("{field}: matches all points; use {all} if that is intended");
+            message = message.replacen("use {}", "use Filter::json(json!({}))", 1);
         }
         Err(Self { kind: kind.unwrap_or(ErrorKind::Internal), subject, message, reason, field })
     }

@@ -144,17 +144,6 @@ fn has_clauses(filter: &Value) -> bool {
     filter.as_object().is_some_and(|all| all.keys().all(|key| clauses.contains(&key.as_str())))
 }
 
-/// The filter that selects the points of a write; see docs/languages.md.
-#[derive(Clone, Debug)]
-pub(crate) struct SelectionFilter(pub(crate) Filter);
-
-impl Encode for SelectionFilter {
-    fn encode(&self, out: &mut Message) {
-        out.guards_filters = true;
-        self.0.encode(out);
-    }
-}
-
 /// A payload field, to create filters: `Field::new("year").ge(1990)`.
 ///
 /// The path can also lead into objects and arrays: `source.page`, `parts[].name`, `rows[3]`. If the
@@ -229,8 +218,7 @@ impl Field {
         self.matches("except", values.into_iter().map(Into::into).collect::<Vec<Value>>())
     }
 
-    /// Matches strings that contain `text`. With an index of the type "text", matches strings that
-    /// contain all words of `text`.
+    /// Matches strings that contain all words of `text`.
     pub fn text(&self, text: &str) -> Filter {
         self.matches("text", text)
     }
@@ -240,8 +228,7 @@ impl Field {
         self.matches("text_any", text)
     }
 
-    /// Matches strings that contain `text`. With an index of the type "text" that has
-    /// `phrase_matching`, matches the words of `text` in the same order.
+    /// Matches strings that contain the words of `text` next to each other, in the same order.
     pub fn phrase(&self, text: &str) -> Filter {
         self.matches("phrase", text)
     }

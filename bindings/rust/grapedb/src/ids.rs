@@ -6,7 +6,7 @@ use std::fmt;
 use grapedb_sys as sys;
 
 use crate::detach::detach;
-use crate::filter::{Filter, SelectionFilter};
+use crate::filter::Filter;
 use crate::message::{Encode, Message, from_variants};
 
 /// The id of a point: a number, a UUID in its usual form, or any other text of up to 255 bytes.
@@ -164,7 +164,7 @@ from_texts!(&str, String, PointId);
 #[derive(Clone, Debug)]
 pub struct Selection<'a> {
     pub(crate) ids: Option<Ids<'a>>,
-    pub(crate) filter: Option<SelectionFilter>,
+    pub(crate) filter: Option<Filter>,
 }
 
 impl<'a, T: Into<Ids<'a>>> From<T> for Selection<'a> {
@@ -175,6 +175,6 @@ impl<'a, T: Into<Ids<'a>>> From<T> for Selection<'a> {
 
 impl From<Filter> for Selection<'_> {
     fn from(filter: Filter) -> Self {
-        Self { ids: None, filter: Some(SelectionFilter(filter)) }
+        Self { ids: None, filter: Some(filter) }
     }
 }

@@ -17,8 +17,7 @@ pub struct Message {
     pub(crate) text: Vec<u8>,
     pub(crate) blobs: Vec<sys::grape_blob>,
     pub(crate) error: Option<Error>,
-    pub(crate) guards_filters: bool, // A filter selects the points of a write.
-    pub(crate) merges_json: bool,    // Null in a Json deletes a key.
+    pub(crate) merges_json: bool, // Null in a Json deletes a key.
 }
 
 impl Message {

@@ -4,7 +4,7 @@
 
 use crate::call::{Call, SearchMany, Writes};
 use crate::detach::detach;
-use crate::filter::{Filter, SelectionFilter};
+use crate::filter::Filter;
 use crate::ids::{Ids, PointId};
 use crate::message::{Encode, Json, Members, Message, Strings};
 use crate::operations::{AliasOperation, Operation};
@@ -700,7 +700,7 @@ impl Writes for UpsertPoints<'_> {}
 #[derive(Clone, Debug, Default)]
 pub struct DeletePoints<'a> {
     pub(crate) points: Option<Ids<'a>>,
-    pub(crate) filter: Option<SelectionFilter>,
+    pub(crate) filter: Option<Filter>,
     pub(crate) if_version: Option<u64>,
 }
 
@@ -770,7 +770,7 @@ impl Writes for UpdateVectors<'_> {}
 #[derive(Clone, Debug)]
 pub struct DeleteVectors<'a> {
     pub(crate) points: Option<Ids<'a>>,
-    pub(crate) filter: Option<SelectionFilter>,
+    pub(crate) filter: Option<Filter>,
     pub(crate) if_version: Option<u64>,
     pub(crate) vector: Strings,
 }
@@ -816,7 +816,7 @@ impl Writes for DeleteVectors<'_> {}
 #[derive(Clone, Debug)]
 pub struct SetPayload<'a> {
     pub(crate) points: Option<Ids<'a>>,
-    pub(crate) filter: Option<SelectionFilter>,
+    pub(crate) filter: Option<Filter>,
     pub(crate) if_version: Option<u64>,
     pub(crate) payload: Json,
     pub(crate) key: Option<String>,
@@ -872,7 +872,7 @@ impl Writes for SetPayload<'_> {}
 #[derive(Clone, Debug)]
 pub struct OverwritePayload<'a> {
     pub(crate) points: Option<Ids<'a>>,
-    pub(crate) filter: Option<SelectionFilter>,
+    pub(crate) filter: Option<Filter>,
     pub(crate) if_version: Option<u64>,
     pub(crate) payload: Json,
 }
@@ -918,7 +918,7 @@ impl Writes for OverwritePayload<'_> {}
 #[derive(Clone, Debug)]
 pub struct DeletePayload<'a> {
     pub(crate) points: Option<Ids<'a>>,
-    pub(crate) filter: Option<SelectionFilter>,
+    pub(crate) filter: Option<Filter>,
     pub(crate) if_version: Option<u64>,
     pub(crate) keys: Strings,
 }
@@ -964,7 +964,7 @@ impl Writes for DeletePayload<'_> {}
 #[derive(Clone, Debug, Default)]
 pub struct ClearPayload<'a> {
     pub(crate) points: Option<Ids<'a>>,
-    pub(crate) filter: Option<SelectionFilter>,
+    pub(crate) filter: Option<Filter>,
     pub(crate) if_version: Option<u64>,
 }
 

@@ -467,14 +467,15 @@ fn errors_have_a_reason_and_a_field() {
 }
 
 #[test]
-fn batches_and_transactions_guard_filters_but_raw_requests_do_not() -> grapedb::Result<()> {
+fn batches_and_transactions_guard_filters() -> grapedb::Result<()> {
     let db = Database::open_in_memory()?;
     let words = words(&db);
-    let all = || Filter::json(json!({"must": []}));
+    let all = || !Filter::has_id(Vec::<u64>::new());
     let error = db.batch_update([words.delete(all()).into()]).run().unwrap_err();
     assert_eq!(
         error.to_string(),
-        "operations[0].delete.filter: matches all points; use Filter::json(json!({})) if that is intended"
+        "operations[0].delete.filter: matches all points; use Filter::json(json!({})) if that is intended \
+         (operations[0].delete.filter.must_not[0].has_id has no values)"
     );
     let error = db.transaction().run()?.collection("words").delete(all()).run().unwrap_err();
     assert_eq!(error.reason(), Some("filter_matches_all"));

@@ -74,7 +74,7 @@ public struct PointCollection<Payload: Codable & Sendable>: Sendable {
         if let filter {
             body["filter"] = body["filter"].map { (Filter(json: $0) && filter).json } ?? filter.json
         }
-        let request: [String: JSON] = [operation: .object(body), "guard_filters": true]
+        let request: [String: JSON] = [operation: .object(body)]
         return try await database.request(request, vectors: vectors, as: reply)
     }
 

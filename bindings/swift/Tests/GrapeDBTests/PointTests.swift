@@ -68,7 +68,7 @@ final class PointTests: XCTestCase {
         try await trees.delete([])
         try await trees.delete([1, 99])
         try await trees.delete(filter: Field("name") == "elm")
-        expect(await failure { try await trees.delete(filter: Filter(json: ["must": []])) }?.reason, "filter_matches_all")
+        expect(await failure { try await trees.delete(filter: Filter(json: ["must_not": []])) }?.reason, "filter_matches_all")
         expect(try await trees.count(), 1)
         try await trees.delete(filter: .all)
         expect(try await trees.count(), 0)

@@ -126,18 +126,18 @@ TEST(PayloadCheck, takes_any_value_outside_of_a_list) {
     });
 }
 
-TEST(PayloadCheck, compares_texts_by_bytes_without_an_index) {
+TEST(PayloadCheck, compares_words_without_an_index) {
     expect_all({
-        {R"("match":{"text":"Fox"})", R"("the Foxes")", true},
-        {R"("match":{"text":"fox"})", R"("the Foxes")", false},
-        {R"("match":{"text":"x t"})", R"("fox trot")", true},
+        {R"("match":{"text":"Fox"})", R"("the Foxes")", false},
+        {R"("match":{"text":"foxes THE"})", R"("the Foxes")", true},
+        {R"("match":{"text":"x t"})", R"("fox trot")", false},
         {R"("match":{"text":"x"})", "1", false},
-        {R"("match":{"text":"b"})", R"(["a","abc"])", true},
-        {R"("match":{"text_any":"dog  fox"})", R"("a foxy cat")", true},
-        {R"("match":{"text_any":"dog Fox"})", R"("a foxy cat")", false},
+        {R"("match":{"text":"b"})", R"(["a","a-b"])", true},
+        {R"("match":{"text_any":"dog  fox"})", R"("a foxy cat")", false},
+        {R"("match":{"text_any":"dog Cat"})", R"("a foxy cat")", true},
         {R"("match":{"text_any":" "})", R"("a b")", false},
-        {R"("match":{"phrase":"quick fox"})", R"("a quick fox")", true},
-        {R"("match":{"phrase":"quick  fox"})", R"("a quick fox")", false},
+        {R"("match":{"phrase":"quick  Fox"})", R"("a quick fox")", true},
+        {R"("match":{"phrase":"fox quick"})", R"("a quick fox")", false},
         {R"("match":{"prefix":"ab"})", R"("abc")", true},
         {R"("match":{"prefix":"Ab"})", R"("abc")", false},
         {R"("match":{"prefix":"bc"})", R"("abc")", false},
@@ -179,7 +179,8 @@ TEST(PayloadCheck, compares_tokens_where_there_is_a_text_index) {
     EXPECT_TRUE(text_matches(R"({"phrase":"a b a c"})", "a b a b a c"));
     EXPECT_FALSE(text_matches(R"({"phrase":""})", "a"));
     EXPECT_FALSE(text_matches(R"({"phrase":"Foxes"})", "the fox", false));
-    EXPECT_TRUE(text_matches(R"({"phrase":"e f"})", "the fox", false));
+    EXPECT_FALSE(text_matches(R"({"phrase":"e f"})", "the fox", false));
+    EXPECT_TRUE(text_matches(R"({"phrase":"The fox"})", "the fox", false));
     EXPECT_TRUE(text_matches(R"({"substring":"e f"})", "the fox"));
     EXPECT_TRUE(matches(R"({"must":{"nested":{"key":"n","filter":{"must":
                            {"key":"t","match":{"text":"RUNS"}}}}}})",

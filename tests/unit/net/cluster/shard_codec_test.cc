@@ -1,5 +1,5 @@
 // Tests that bounds of ranges keep their values in the log of a shard, and their bytes of version
-// 0.3.
+// 0.3, and that filters keep the members of version 0.5 in its format.
 #include "net/cluster/host/shard_codec.h"
 
 #include <gtest/gtest.h>
@@ -37,6 +37,20 @@ TEST(ShardCodec, reads_bounds_exactly) {
     const auto& read =
         std::get<query::Range>(std::get<query::FieldCondition>(filter.must[0]).check);
     EXPECT_TRUE(read.lt == range.lt && read.gt == range.gt && !read.lte && read.gte == range.gte);
+}
+
+TEST(ShardCodec, leaves_out_what_the_format_5_lacks) {
+    const auto encoded = [](bool is_new, uint64_t format) {
+        const payload::JsonPath key = payload::JsonPath::parse("n", "").value();
+        auto filter = std::make_shared<query::Filter>();
+        filter->must.emplace_back(query::FieldCondition{key, query::MatchAny{{"a"}, is_new}});
+        filter->must.emplace_back(query::FieldCondition{key, query::MatchExcept{{"a"}, is_new}});
+        filter->must.emplace_back(query::FieldCondition{
+            key, query::MatchText{query::MatchText::Kind::text, "a", true, is_new}});
+        return *encode_request({request::DeletePoints{"c", {{}, filter}}, {}}, format);
+    };
+    EXPECT_EQ(encoded(true, 5), encoded(false, 6));
+    EXPECT_NE(encoded(true, 6), encoded(false, 6));
 }
 
 }  // namespace

@@ -29,7 +29,7 @@ final class Json {
         if (message.operation == null) { // the members are the whole request
             return write(message.members);
         }
-        out.append("{\"guard_filters\":true,\"").append(message.operation).append("\":");
+        out.append("{\"").append(message.operation).append("\":");
         write(message.members);
         if (transaction != 0) {
             out.append(",\"transaction\":").append(transaction);

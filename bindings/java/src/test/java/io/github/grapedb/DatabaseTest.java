@@ -114,15 +114,16 @@ class DatabaseTest {
     }
 
     @Test
-    void onlyTypedMethodsGuardFilters() {
+    void allWritesGuardFilters() {
         try (Database db = Database.inMemory()) {
             Collection years = years(db);
-            Map<String, ?> all = Map.of("must", List.of());
+            Map<String, ?> all = Map.of("must_not", List.of());
             assertCause("filter_matches_all", "filter", () -> years.delete(o -> o.filter(Filter.of(all))));
             assertCause("filter_matches_all", "operations[0].delete.filter", () -> db.batchUpdate(
                     o -> o.collectionName("years").operations(PointOperation.delete(d -> d.filter(Filter.of(all))))));
-            db.request(Map.of("delete_points", Map.of("collection_name", "years", "filter", all)));
-            assertEquals(0, years.count());
+            assertCause("filter_matches_all", "filter",
+                    () -> db.request(Map.of("delete_points", Map.of("collection_name", "years", "filter", all))));
+            assertEquals(3, years.count());
         }
     }
 
