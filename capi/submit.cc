@@ -130,8 +130,10 @@ class SubmittedRequest final : public base::ThreadPool::Task {
     Status run_decoded(grape_buffer* out) {
         shared::Stopper stopper(session_, &is_cancelled_);
         TextVectors texts{&models_, &stopper};
-        shared::LocalRunner runner(*session_.database(), {}, nullptr);
+        shared::LocalRunner runner(*session_.database(), shared::LocalRunner::Caller::owner, {},
+                                   nullptr);
         GRAPE_TRY(texts.fill(decoded_->request, runner, decoded_->memory).status());
+        decoded_->request.is_local = true;
         GRAPE_ASSIGN(const reply::Reply reply,
                      session_.database()->execute(decoded_->request, &is_cancelled_,
                                                   !is_read_ || is_slow_ ? &stopper : nullptr));

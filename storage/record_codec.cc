@@ -165,11 +165,14 @@ std::string encode(const CollectionRecord& in) {
     const auto metadata = bytes_vector(builder, in.metadata);
     const auto settings = in.settings.empty() ? 0 : bytes_vector(builder, in.settings);
     const auto ttl_field = in.ttl_field.empty() ? 0 : builder.CreateString(in.ttl_field);
+    flatbuffers::Optional<uint16_t> zone_lag;
+    if (in.zone_lag_minutes) zone_lag = *in.zone_lag_minutes;
     const auto field_list = fields.empty() ? 0 : builder.CreateVector(fields);
-    return finish(builder, record::CreateCollectionRecord(
-                               builder, in.number, name, in.created_commit, list, metadata, 1,
-                               field_list, in.next_field, settings, in.next_vector_id,
-                               in.vector_deleted_version, ttl_field, in.change_feed_commits));
+    return finish(builder,
+                  record::CreateCollectionRecord(
+                      builder, in.number, name, in.created_commit, list, metadata, 1, field_list,
+                      in.next_field, settings, in.next_vector_id, in.vector_deleted_version,
+                      ttl_field, in.change_feed_commits, zone_lag, in.keeps_spellings));
 }
 
 Result<CollectionRecord> decode_collection(std::string_view bytes) {
@@ -186,6 +189,8 @@ Result<CollectionRecord> decode_collection(std::string_view bytes) {
     out.vector_deleted_version = in->vector_deleted_version();
     out.ttl_field = text(in->ttl_field());
     out.change_feed_commits = in->change_feed_commits();
+    if (const auto lag = in->zone_lag_minutes()) out.zone_lag_minutes = *lag;
+    out.keeps_spellings = in->keeps_spellings();
     if (out.next_vector_id > kGraphIndexBase) return malformed("collection");
     if (in->vectors() != nullptr) {
         for (const record::VectorRecord* each : *in->vectors()) {
@@ -357,7 +362,7 @@ std::string encode(const FeedPart& part) {
                     static_cast<uint8_t>((part.is_last ? 1 : 0) | (part.vector_deleted ? 2 : 0)));
     for (const FeedPart::Change& change : part.changes) {
         id.clear();
-        change.id.append_key(id);
+        change.id.append_spelled_key(id);
         base::append_varint(out, 2 * id.size() + (change.is_deleted ? 1 : 0));
         out.append(id);
     }
@@ -373,7 +378,7 @@ Result<FeedPart> decode_feed_part(std::string_view bytes) {
     out.vector_deleted = (flags & 2) != 0;
     while (in.ok() && !in.at_end() && out.changes.size() < FeedPart::kChangesMax) {
         const uint64_t head = in.varint();
-        Result<payload::PointId> id = payload::PointId::from_key(in.bytes(head / 2));
+        Result<payload::PointId> id = payload::PointId::from_spelled_key(in.bytes(head / 2));
         if (!id.ok()) return malformed("change feed");
         out.changes.push_back({std::move(id).value(), head % 2 != 0});
     }

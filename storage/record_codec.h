@@ -56,6 +56,10 @@ struct CollectionRecord {
     uint64_t vector_deleted_version = 0;
     std::string ttl_field;  // payload field with the time at which a point expires; empty: none
     uint32_t change_feed_commits = 0;  // number of commits that the change feed keeps; 0: no feed
+    // How long after its time in UTC a time without a zone expires. Missing if there is no
+    // `ttl_field`, or if version 0.5 or earlier has set it.
+    std::optional<uint16_t> zone_lag_minutes;
+    bool keeps_spellings = false;  // new points keep the spelling of a UUID
 };
 // Each commit that changes points of a shard creates the shard's next version. Databases that
 // applied the same changes to a shard have the same hash for each version.

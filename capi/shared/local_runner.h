@@ -11,14 +11,17 @@ namespace grape::capi::shared {
 
 class LocalRunner final : public Runner {
   public:
+    // Who has made the call: this process, or another one that shares the database.
+    enum class Caller : uint8_t { owner, guest };
     // Receives the progress of a backup. Returns false to cancel it.
     using Progress = std::function<bool(uint64_t done, uint64_t total)>;
 
-    LocalRunner(engine::Database& database, request::WriteOptions defaults, Progress progress,
-                index::Interrupt* interrupt = nullptr)
+    LocalRunner(engine::Database& database, Caller caller, request::WriteOptions defaults,
+                Progress progress, index::Interrupt* interrupt = nullptr)
         : Runner(std::move(defaults), interrupt),
           database_(database),
-          progress_(std::move(progress)) {}
+          progress_(std::move(progress)),
+          is_local_(caller == Caller::owner) {}
 
     base::MemoryHold hold_memory() const override { return database_.hold_memory(); }
     bool computes(const embed::Documents&) const override { return false; }
@@ -28,6 +31,7 @@ class LocalRunner final : public Runner {
     }
     void warn_once(const std::string& message) override { database_.warn_once(message); }
     rest::HttpReply respond(const rest::HttpRequest& request, const RunRequest& run) override {
+        is_local_ = false;  // the program may pass on the requests of its clients
         const auto keys = [this](const std::string& name) { return database_.shard_keys(name); };
         return rest::respond(request, {run, keys});
     }
@@ -46,11 +50,13 @@ class LocalRunner final : public Runner {
   private:
     base::Result<reply::Reply> execute_as_is(request::Request& request,
                                              index::Interrupt* interrupt) override {
+        request.is_local = is_local_;
         return database_.execute(request, nullptr, interrupt);
     }
 
     engine::Database& database_;
     const Progress progress_;
+    bool is_local_;
 };
 
 }  // namespace grape::capi::shared

@@ -308,7 +308,8 @@ Status Server::run(const Socket& socket, Operation& operation, Reader arguments)
             const auto progress = [&](uint64_t done, uint64_t total) {
                 return report(socket, done, total);
             };
-            LocalRunner runner(database_, std::move(options), progress, &stop);
+            LocalRunner runner(database_, LocalRunner::Caller::guest, std::move(options), progress,
+                               &stop);
             status = runner.run(operation);
             has_written = runner.has_written();
             // Without a reply, the client repeats the read on the next owner.

@@ -95,7 +95,9 @@ Status Session::run_here(Operation& operation, request::WriteOptions options,
     const auto progress = [&](uint64_t done, uint64_t total) {
         return (stopper == nullptr || stopper->check().ok()) && operation.report(done, total);
     };
-    return LocalRunner(*database(), std::move(options), progress, stopper).run(operation);
+    return LocalRunner(*database(), LocalRunner::Caller::owner, std::move(options), progress,
+                       stopper)
+        .run(operation);
 }
 
 Status Session::run_elsewhere(Operation& operation, Stopper& stopper) {
@@ -174,8 +176,9 @@ Result<std::optional<Connection>> Session::find_owner(const Waiting& stop) {
         // A process that is closing the database finishes running operations first.
         if (code == Code::cancelled) begin_us = clock.monotonic_us();
         if (clock.monotonic_us() - begin_us > kOpeningMsMax * 1000) {
-            return Status::make_busy(options_.path, ": in use by another process, which does not ",
-                                     "answer; is it on another machine?");
+            return Status::make_busy(
+                options_.path, ": in use by another process, which does not ",
+                "answer; it may still be opening the database, or be on another machine");
         }
         const MutexLock lock(mutex_);
         if (database() == nullptr) changed_.wait_for(mutex_, std::chrono::milliseconds(wait_ms));

@@ -153,6 +153,11 @@ base::Status Database::check_allowed(const request::Request& request) {
     return impl()->check_allowed(request);
 }
 
+base::Result<request::FilterPtr> Database::find_expired(const std::string& collection,
+                                                        size_t points_max) {
+    return impl()->find_expired(collection, points_max);
+}
+
 base::Status Database::close() {
     return archive::kHasArchives && impl_ == nullptr ? archive_->close() : impl_->close();
 }

@@ -155,6 +155,8 @@ class Database {
     base::Status sync();
     // Checks a read or a write against strict mode and the vectors, without running it.
     base::Status check_allowed(const request::Request& request);
+    // Returns a filter for the deletion of up to `points_max` expired points, or null.
+    base::Result<request::FilterPtr> find_expired(const std::string& collection, size_t points_max);
     // Stops running reads, waits for other requests, flushes, stops the background threads and
     // releases the directory lock. A second call does nothing.
     base::Status close();

@@ -118,6 +118,7 @@ Status DatabaseImpl::open_directory(storage::stores::StoreOptions& store) {
     if (!std::exchange(identity.has_store, true))
         GRAPE_TRY(storage::directory::write_identity(path, identity));
     services_.needs_version_0_4 = identity.needs_version_0_4;
+    services_.needs_version_0_6 = identity.needs_version_0_6;
     services_.has_payload_files = identity.has_payload_files;
     services_.store = std::move(opened.store);
     services_.discarded_log_bytes = opened.discarded_log_bytes;
@@ -427,8 +428,9 @@ Status DatabaseImpl::check_allowed(const request::Request& request) {
     const RunningCalls::Call call(calls_, CallKind::other);
     GRAPE_TRY(call.status());
     GRAPE_TRY(strict::check_request(services_, rate_limits_, request));
-    const bool is_batch = std::holds_alternative<request::BatchUpdate>(request.body);
-    return check_points(point_operations(request.body), is_batch).status();
+    if (std::holds_alternative<request::UpdateCollection>(request.body))
+        return check_update(request);
+    return check_points(request).status();
 }
 
 base::MemoryHold DatabaseImpl::hold_memory() const {

@@ -64,6 +64,7 @@ class DatabaseImpl {
                                                   uint64_t previous_hash);
     base::Status sync();
     base::Status check_allowed(const request::Request& request);
+    base::Result<request::FilterPtr> find_expired(const std::string& collection, size_t points_max);
     base::Status close();
     // Whether this is a child process, forked after the database was opened. Threads and locks
     // belong to the parent then, so the child must not use the database.
@@ -108,20 +109,19 @@ class DatabaseImpl {
     base::Result<reply::WriteReply> commit_taken(transaction::Transaction& transaction,
                                                  const request::WriteOptions& options,
                                                  index::StopToken stop);
-    // The collections of the operations, and estimates of the bytes that they write.
+    // The operations of a request, their collections, and estimates of the bytes that they write.
     struct CheckedPoints {
+        std::vector<write::OperationRef> operations;
         std::vector<std::shared_ptr<const snapshot::Collection>> collections;
         write::WrittenBytes bytes;
     };
-    base::Result<CheckedPoints> check_points(const std::vector<write::OperationRef>& operations,
-                                             bool batch) const;
+    commit::WriteOrigin origin_of(const request::Request& request) const;
+    base::Result<CheckedPoints> check_points(const request::Request& request) const;
     // `prepare` may be empty, and runs before the operations.
     base::Result<reply::WriteReply> write_points(
-        const std::vector<write::OperationRef>& operations, bool batch,
-        const request::WriteOptions& options, index::StopToken stop = {}, uint64_t wall_ms = 0,
+        const request::Request& request, index::StopToken stop,
         const std::function<base::Status(commit::StagedCommit&)>& prepare = {});
-    base::Result<reply::WriteReply> write_catalogue(const request::RequestBody& body,
-                                                    const request::WriteOptions& options,
+    base::Result<reply::WriteReply> write_catalogue(const request::Request& request,
                                                     index::StopToken stop = {});
     base::Result<reply::WriteReply> write_field_index(const request::RequestBody& body,
                                                       const request::WriteOptions& options,
@@ -130,6 +130,8 @@ class DatabaseImpl {
                                                       const request::WriteOptions& options,
                                                       index::StopToken stop);
     base::Result<reply::WriteReply> confirm_collection(const request::CreateCollection& wanted);
+    // Checks the stored points for the `ttl_field` of an UpdateCollection, without a commit.
+    base::Status check_update(const request::Request& request);
     base::Status load_shard(const std::string& collection) const;
     void note_changed_settings(const std::string& collection);
     void note_graphs(uint32_t collection, const snapshot::ShardState& shard);

@@ -87,7 +87,7 @@ Status DatabaseImpl::copy_points(DatabaseImpl& source, const RestoreOptions& opt
         request::UpsertPoints upsert;
         upsert.collection = snapshot::kStagingName;
         const uint64_t bytes = move_points(page.points, upsert);
-        GRAPE_TRY(dispatch({std::move(upsert), {}}, {}).status());
+        GRAPE_TRY(dispatch({.body = std::move(upsert), .write = {}, .is_copy = true}, {}).status());
         if (!page.next_page_offset) return {};
         scroll.offset = page.next_page_offset;
         scroll.limit = bytes > kPageBytes ? (scroll.limit + 1) / 2
@@ -98,7 +98,7 @@ Status DatabaseImpl::copy_points(DatabaseImpl& source, const RestoreOptions& opt
 Status DatabaseImpl::delete_staging() {
     if (services_.snapshots.current()->state().names.find(snapshot::kStagingName) == nullptr)
         return {};
-    return write_catalogue(request::DeleteCollection{std::string(snapshot::kStagingName)}, {})
+    return write_catalogue({request::DeleteCollection{std::string(snapshot::kStagingName)}, {}})
         .status();
 }
 

@@ -16,7 +16,8 @@ Status DatabaseImpl::fill_from(salvage::Salvage& source, const OpenOptions& opti
     GRAPE_ASSIGN(const std::unique_ptr<DatabaseImpl> copy, open(options));
     const Status copied = base::catch_nomem([&] {
         return source.copy_to([&](request::RequestBody body) {
-            return copy->dispatch({std::move(body), {}}, {}).status();
+            return copy->dispatch({.body = std::move(body), .write = {}, .is_copy = true}, {})
+                .status();
         });
     });
     const Status closed = copy->close();

@@ -2,6 +2,7 @@
 #include "core/base/nomem.h"
 #include "core/engine/commit/change_feed.h"
 #include "core/engine/database_impl.h"
+#include "core/engine/write/expiry_values.h"
 #include "core/engine/write/write_collections.h"
 #include "core/engine/write/write_fields.h"
 #include "core/engine/write/write_points.h"
@@ -64,21 +65,6 @@ void note_filter(const snapshot::Services& services, maintenance::AutomaticField
         finish_committed(services.logger, [&] { return std::visit(note, operation); });
 }
 
-// For a new `ttl_field`. A sample is enough, because one program writes all times alike.
-Status look_for_local_times(const snapshot::Services& services, const std::string& name) {
-    constexpr uint32_t kSample = 1000;
-    const std::shared_ptr<const snapshot::Snapshot> snapshot = services.snapshots.current();
-    GRAPE_ASSIGN(const snapshot::CollectionState* found, snapshot->find(name));
-    GRAPE_ASSIGN(const auto state, found->shard->get());
-    const snapshot::ShardSnapshot shard(services, *found->collection, *state);
-    for (uint32_t row = 0; row < shard.high(); row += shard.live() / kSample + 1) {
-        if (!shard.alive(row)) continue;
-        GRAPE_ASSIGN(const std::string payload, shard.payload(row));
-        services.warn_of_local_ttl(*found->collection, payload);
-    }
-    return {};
-}
-
 }  // namespace
 
 Status DatabaseImpl::check_memory(uint64_t bytes) const {
@@ -137,10 +123,19 @@ Result<reply::WriteReply> DatabaseImpl::repeat_or_refuse(const Status& refused,
     return commit(change, options);
 }
 
+commit::WriteOrigin DatabaseImpl::origin_of(const request::Request& request) const {
+    return {.follows_0_5 = options_.is_replica && !request.has_format_6,
+            .is_copy = request.is_copy,
+            .is_local = request.is_local};
+}
+
 Result<DatabaseImpl::CheckedPoints> DatabaseImpl::check_points(
-    const std::vector<write::OperationRef>& operations, bool batch) const {
+    const request::Request& request) const {
+    const bool batch = std::holds_alternative<request::BatchUpdate>(request.body);
     const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
     CheckedPoints out;
+    out.operations = point_operations(request.body);
+    const std::vector<write::OperationRef>& operations = out.operations;
     for (size_t i = 0; i < operations.size(); ++i) {
         GRAPE_ASSIGN(const snapshot::CollectionState* collection,
                      snapshot->find(write::collection_of(operations[i])));
@@ -148,7 +143,7 @@ Result<DatabaseImpl::CheckedPoints> DatabaseImpl::check_points(
         // collections.
         GRAPE_TRY(collection->shard->get().status());
         GRAPE_TRY(write::check_operation(*collection->collection, operations[i],
-                                         write::operation_path(batch, i)));
+                                         write::operation_path(batch, i), origin_of(request)));
         out.collections.push_back(collection->collection);
         out.bytes.add(*collection->collection, operations[i], counts_all());
     }
@@ -156,19 +151,22 @@ Result<DatabaseImpl::CheckedPoints> DatabaseImpl::check_points(
 }
 
 Result<reply::WriteReply> DatabaseImpl::write_points(
-    const std::vector<write::OperationRef>& operations, bool batch,
-    const request::WriteOptions& options, index::StopToken stop, uint64_t wall_ms,
+    const request::Request& request, index::StopToken stop,
     const std::function<Status(commit::StagedCommit&)>& prepare) {
+    const request::WriteOptions& options = request.write;
+    const bool batch = std::holds_alternative<request::BatchUpdate>(request.body);
     // The snapshot is released before the commit: the commit may wait for garbage collection, which
     // cannot delete anything that a snapshot still uses.
-    const Result<CheckedPoints> checked = check_points(operations, batch);
+    const Result<CheckedPoints> checked = check_points(request);
     if (!checked.ok()) return repeat_or_refuse(checked.status(), options, stop);
+    const std::vector<write::OperationRef>& operations = checked->operations;
     commit::Change change;
     change.stop = stop;
     uint64_t points = 0;
     std::map<size_t, uint64_t> filter_reads;  // by operation
     change.apply = [&](commit::StagedCommit& staged) -> Status {
-        staged.set_time(wall_ms);
+        staged.set_time(request.wall_ms);
+        staged.set_origin(origin_of(request));
         if (prepare) GRAPE_TRY(prepare(staged));
         for (size_t i = 0; i < operations.size(); ++i) {
             GRAPE_TRY(write::apply_operation(staged, operations[i], write::operation_path(batch, i),
@@ -205,13 +203,12 @@ Result<reply::WriteReply> DatabaseImpl::write_version(const request::Request& ba
         shard->previous_hash = previous_hash;
         return {};
     };
-    return write_points(point_operations(batch.body), true, batch.write, {}, batch.wall_ms,
-                        prepare);
+    return write_points(batch, {}, prepare);
 }
 
-Result<reply::WriteReply> DatabaseImpl::write_catalogue(const request::RequestBody& body,
-                                                        const request::WriteOptions& options,
+Result<reply::WriteReply> DatabaseImpl::write_catalogue(const request::Request& request,
                                                         index::StopToken stop) {
+    const request::RequestBody& body = request.body;
     std::vector<uint64_t> old_files;
     const auto* const updated = std::get_if<request::UpdateCollection>(&body);
     const auto* const renamed = std::get_if<request::RenameCollection>(&body);
@@ -219,6 +216,7 @@ Result<reply::WriteReply> DatabaseImpl::write_catalogue(const request::RequestBo
     commit::Change change;
     change.stop = stop;
     change.apply = [&](commit::StagedCommit& staged) -> Status {
+        staged.set_origin(origin_of(request));
         if (const auto* r = std::get_if<request::CreateCollection>(&body)) {
             GRAPE_TRY(write::apply_create(staged, *r));
             return write::require_ttl_index(staged, r->collection, &old_files);
@@ -239,7 +237,7 @@ Result<reply::WriteReply> DatabaseImpl::write_catalogue(const request::RequestBo
     const bool only_checks =
         services_.is_read_only() && created != nullptr && created->if_not_exists;
     GRAPE_ASSIGN(reply::WriteReply reply,
-                 only_checks ? confirm_collection(*created) : commit(change, options));
+                 only_checks ? confirm_collection(*created) : commit(change, request.write));
     for (const uint64_t file : old_files) services_.files->delete_when_unused(file);
     if (renamed != nullptr || std::holds_alternative<request::DeleteCollection>(body))
         destroy_deleted_keys();
@@ -247,9 +245,7 @@ Result<reply::WriteReply> DatabaseImpl::write_catalogue(const request::RequestBo
         if (updated == nullptr) return {};
         note_changed_settings(updated->collection);
         if (updated->change_feed_commits) commit::trim_whole_feed(services_, updated->collection);
-        if (!updated->ttl_field) return {};
-        GRAPE_TRY(cover_index(updated->collection, stop));
-        return look_for_local_times(services_, updated->collection);
+        return updated->ttl_field ? cover_index(updated->collection, stop) : Status();
     });
     reply.boolean_result = true;
     return reply;
@@ -267,6 +263,17 @@ Result<reply::WriteReply> DatabaseImpl::confirm_collection(
     reply::WriteReply reply;
     reply.commit = snapshot->commit();
     return reply;
+}
+
+Status DatabaseImpl::check_update(const request::Request& request) {
+    const auto& update = std::get<request::UpdateCollection>(request.body);
+    if (update.ttl_field.value_or("").empty() || !origin_of(request).checks_values()) return {};
+    const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
+    GRAPE_ASSIGN(const snapshot::CollectionState* found, snapshot->find(update.collection));
+    if (found->collection->record().ttl_field == *update.ttl_field) return {};
+    GRAPE_ASSIGN(const auto state, found->shard->get());
+    return write::check_stored_times({services_, *found->collection, *state}, *update.ttl_field)
+        .status();
 }
 
 // Other quantisation needs new graphs. A running build may still use the old settings.
@@ -354,6 +361,16 @@ Status DatabaseImpl::cover_index(const std::string& collection, index::StopToken
 }
 
 // Must not wait for background work, because the background thread calls it.
+Result<request::FilterPtr> DatabaseImpl::find_expired(const std::string& collection,
+                                                      size_t points_max) {
+    const RunningCalls::Call call(calls_, CallKind::other);
+    GRAPE_TRY(call.status());
+    const auto now_us = static_cast<int64_t>(services_.clock->wall_ms()) * 1000;
+    GRAPE_ASSIGN(const std::vector<request::FilterPtr> filters,
+                 maintenance::find_expired(services_, collection, now_us, points_max, points_max));
+    return filters.empty() ? nullptr : filters.front();
+}
+
 Status DatabaseImpl::delete_expired(const request::DeletePoints& points,
                                     const std::string& ttl_field) {
     commit::Change change;

@@ -26,6 +26,26 @@ bool hyphen_before_digit(size_t digit) {
     return digit == 8 || digit == 12 || digit == 16 || digit == 20;
 }
 
+enum Form : uint8_t { kHyphens, kDigitsOnly, kBraces, kUrn };
+constexpr uint64_t kSpellingEnd = uint64_t{4} << 32;
+
+// `text` must be a UUID.
+uint64_t spelling_of(std::string_view text) {
+    const Form form = text.size() == 36   ? kHyphens
+                      : text.size() == 32 ? kDigitsOnly
+                      : text.size() == 38 ? kBraces
+                                          : kUrn;
+    if (form == kUrn) text.remove_prefix(kUrnPrefix.size());
+    uint64_t capitals = 0;
+    size_t digit = 0;
+    for (const char each : text) {
+        capitals |= uint64_t{each >= 'A' && each <= 'F'} << digit;
+        digit += kDigitValues[static_cast<uint8_t>(each)] != kNoDigit ? 1 : 0;
+    }
+    GRAPE_DCHECK(digit == 32);
+    return capitals * 4 + form;
+}
+
 }  // namespace
 
 std::optional<UuidBytes> parse_uuid(std::string_view text) {
@@ -72,7 +92,10 @@ PointId PointId::uuid(const UuidBytes& bytes) {
 }
 
 base::Result<PointId> PointId::from_text(std::string_view text, std::string_view field) {
-    if (const auto bytes = parse_uuid(text)) return uuid(*bytes);
+    if (const auto bytes = parse_uuid(text)) {
+        const auto [high, low] = uuid(*bytes).uuid_halves();
+        return uuid_of_halves(high, low, spelling_of(text));
+    }
     if (text.empty()) return base::Status::make_invalid(field, ": a string id must not be empty");
     if (text.size() > base::limits::string_id_bytes_max) {
         return base::Status::make_limit(field, ": a string id of ", text.size(),
@@ -108,6 +131,20 @@ std::string PointId::to_string() const {
     return {};
 }
 
+std::string PointId::as_written() const {
+    std::string text = to_string();
+    if (spelling() == 0) return text;
+    uint32_t capitals = capitals_;
+    for (char& each : text) {
+        if (each == '-') continue;
+        if (capitals % 2 != 0 && each >= 'a') each = static_cast<char>(each - 'a' + 'A');
+        capitals /= 2;
+    }
+    if (form_ == kDigitsOnly) std::erase(text, '-');
+    if (form_ == kBraces) return base::cat('{', text, '}');
+    return form_ == kUrn ? base::cat(kUrnPrefix, text) : text;
+}
+
 uint64_t PointId::hash() const {
     if (kind_ == IdKind::string) return base::checksum(*text_, 3);
     const uint64_t words[3] = {high_, low_, static_cast<uint64_t>(kind_)};
@@ -132,6 +169,11 @@ void PointId::append_key(std::string& out) const {
     if (kind_ == IdKind::uuid) base::append_be(out, low_);
 }
 
+void PointId::append_spelled_key(std::string& out) const {
+    append_key(out);
+    if (spelling() != 0) base::append_varint(out, spelling());
+}
+
 bool PointId::is_stored_text(std::string_view text) {
     return !text.empty() && text.size() <= base::limits::string_id_bytes_max &&
            base::is_utf8(text) && !parse_uuid(text);
@@ -154,6 +196,18 @@ base::Result<PointId> PointId::from_key(std::string_view key) {
     }
     if (!in.done()) return base::Status::make_corrupt("point id in a key is malformed");
     return id;
+}
+
+base::Result<PointId> PointId::from_spelled_key(std::string_view key) {
+    constexpr size_t kUuidKeyBytes = 1 + sizeof(UuidBytes);
+    if (key.size() <= kUuidKeyBytes || key[0] != static_cast<char>(IdKind::uuid))
+        return from_key(key);
+    GRAPE_ASSIGN(const PointId id, from_key(key.substr(0, kUuidKeyBytes)));
+    base::ByteReader in(key.substr(kUuidKeyBytes));
+    const uint64_t spelling = in.varint();
+    if (!in.done() || spelling == 0 || spelling >= kSpellingEnd)
+        return base::Status::make_corrupt("the spelling of a point id is malformed");
+    return uuid_of_halves(id.high_, id.low_, spelling);
 }
 
 }  // namespace grape::payload

@@ -46,7 +46,9 @@ Offset<fb::PointId> encode_id(Builder& builder, const payload::PointId& id) {
     }
     if (id.kind() == IdKind::uuid) {
         const fb::Uuid uuid = uuid_of(id);
-        return fb::CreatePointId(builder, fb::IdKind::UUID, 0, &uuid);
+        if (id.spelling() == 0) return fb::CreatePointId(builder, fb::IdKind::UUID, 0, &uuid);
+        const auto written = builder.CreateString(id.as_written());
+        return fb::CreatePointId(builder, fb::IdKind::TEXT, 0, &uuid, written);
     }
     const std::string_view text = id.as_string();
     const auto string = builder.CreateString(text.data(), text.size());
@@ -146,7 +148,8 @@ void add_ids(Builder& builder, PointsForm form, std::span<const Item> items,
             number_column(builder, items, [](const Item& item) { return id_of(item).as_number(); });
         return;
     }
-    if (form == PointsForm::columns && all_are(IdKind::uuid)) {
+    if (form == PointsForm::columns && all_are(IdKind::uuid) &&
+        std::ranges::all_of(items, [](const Item& item) { return id_of(item).spelling() == 0; })) {
         fb::Uuid* next = nullptr;
         columns.uuids = builder.CreateUninitializedVectorOfStructs(items.size(), &next);
         for (const Item& item : items) *next++ = uuid_of(id_of(item));

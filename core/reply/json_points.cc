@@ -84,7 +84,7 @@ void write_json(const payload::PointId& id, JsonWriter& out) {
     if (id.kind() == payload::IdKind::number) {
         out.value(id.as_number());
     } else {
-        out.value(std::string_view(id.to_string()));
+        out.value(std::string_view(id.as_written()));
     }
 }
 

@@ -67,6 +67,11 @@ struct Request {
     bool wants_columns = false;
     // The same for any reply in FlatBuffers: a search may fill QueryReply::columns.
     bool wants_flat = false;
+    // Only the nodes of a cluster set this, once all have version 0.6. A replica applies other
+    // writes as version 0.5 does.
+    bool has_format_6 = false;
+    bool is_copy = false;   // the write has stored points, whose values must not be refused
+    bool is_local = false;  // the writer is this process, whose time zone is known
 };
 
 }  // namespace grape::request

@@ -1,11 +1,13 @@
 #include "core/rest/byte_vectors.h"
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 #include <set>
 #include <span>
 
 #include "core/request/for_each_vector.h"
+#include "core/vector/convert.h"
 
 namespace grape::rest {
 
@@ -33,12 +35,18 @@ bool clamp_bytes(request::RequestBody& body, const Execute& execute) {
         if (data.type != vector::Datatype::f32) return;
         const std::span values(static_cast<const float*>(data.data),
                                size_t{data.dim} * std::max(data.vectors, 1U));
-        if (std::ranges::none_of(values, [](float each) { return each < 0 || each >= 256; }))
+        if (!std::ranges::all_of(values, [](float each) { return std::isfinite(each); }) ||
+            std::ranges::equal(values, values, {}, vector::to_u8))
             return;
         if (!names.contains(collection)) names[collection] = byte_vectors_of(collection, execute);
         if (!names[collection].contains(name)) return;
+        for (size_t at = 0; at < values.size(); at += data.dim) {
+            if (vector::loses_content(values.subspan(at, data.dim), vector::Datatype::u8,
+                                      vector::Distance::dot))
+                return;
+        }
         auto clamped = std::make_shared<std::vector<float>>(values.begin(), values.end());
-        for (float& each : *clamped) each = std::clamp(each, 0.0F, 255.0F);
+        for (float& each : *clamped) each = vector::to_u8(each);
         data.data = clamped->data();
         data.owned = std::move(clamped);
         has_changed = true;

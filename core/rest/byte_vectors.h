@@ -1,5 +1,6 @@
-// Qdrant clamps the elements of `uint8` vectors to the range from 0 to 255, where Grape's own
-// requests refuse them. Thread-safe: no shared state.
+// Qdrant drops the fractions of `uint8` elements and clamps them to the range from 0 to 255, where
+// Grape's own requests refuse them. A vector that would lose its content is left as it is, and so
+// refused. Thread-safe: no shared state.
 #pragma once
 
 #include "core/rest/rest.h"

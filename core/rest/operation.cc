@@ -221,6 +221,7 @@ Outcome run_route(const Match& match, JsonValue body, const Execute& execute) {
                                                       " does not exists!"));
     }
     if (parameter(match.query, "with_version") != "true") remove_versions(reply->body);
+    use_standard_ids(reply->body);
     auto* const written = std::get_if<reply::WriteReply>(&reply->body);
     const bool is_index = written != nullptr && call->operation.ends_with("_field_index");
     if (is_index) written->version = written->commit;

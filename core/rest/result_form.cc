@@ -75,7 +75,47 @@ void write_in_form(const reply::ReplyBody& body, ResultForm form, size_t operati
     }
 }
 
+// Visits each part of a reply that can contain an id.
+struct StandardIds {
+    void operator()(payload::PointId& id) const {
+        if (id.spelling() != 0) id = id.without_spelling();
+    }
+    template <typename Item>
+    void operator()(std::vector<Item>& items) const {
+        for (Item& each : items) (*this)(each);
+    }
+    template <typename Item>
+    void operator()(std::optional<Item>& item) const {
+        if (item) (*this)(*item);
+    }
+    void operator()(reply::ReplyPoint& point) const { visit(point.id); }
+    void operator()(reply::ScoredPoint& hit) const { visit(hit.point); }
+    void operator()(reply::PointsReply& found) const { visit(found.points); }
+    void operator()(reply::ScrollReply& page) const { visit(page.points, page.next_page_offset); }
+    void operator()(reply::QueryReply& found) const { visit(found.points); }
+    void operator()(reply::QueryBatchReply& batch) const { visit(batch.results); }
+    void operator()(reply::GroupsReply& found) const { visit(found.groups); }
+    void operator()(reply::GroupsReply::Group& group) const { visit(group.points, group.lookup); }
+    void operator()(reply::MatrixReply& matrix) const { visit(matrix.pairs); }
+    void operator()(reply::MatrixReply::Pair& pair) const { visit(pair.a, pair.b); }
+    void operator()(reply::ChangesReply& changes) const { visit(changes.commits); }
+    void operator()(reply::ChangesReply::Commit& commit) const {
+        visit(commit.upserted, commit.deleted);
+    }
+    template <typename Other>
+    void operator()(Other& /*without_ids*/) const {}
+
+    template <typename... Parts>
+    void visit(Parts&... parts) const {
+        ((*this)(parts), ...);
+    }
+};
+
 }  // namespace
+
+void use_standard_ids(reply::ReplyBody& body) {
+    std::visit(StandardIds(), body);
+}
 
 void write_reply(const reply::Reply& reply, ResultForm form, size_t operations, JsonWriter& out) {
     write_in_form(reply.body, form, operations, out.begin_object().key("result"));

@@ -24,5 +24,7 @@ enum class ResultForm : uint8_t {
 // Writes the whole body of a response. `operations` is the number of operations in a batch.
 void write_reply(const reply::Reply& reply, ResultForm form, size_t operations,
                  base::JsonWriter& out);
+// Qdrant returns a UUID in lower case and with hyphens, however it was written.
+void use_standard_ids(reply::ReplyBody& body);
 
 }  // namespace grape::rest

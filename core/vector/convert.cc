@@ -94,7 +94,7 @@ void store_u8(std::span<const float> values, void* out) {
     auto* to = static_cast<uint8_t*>(out);
     for (size_t i = 0; i < values.size(); ++i) {
         GRAPE_DCHECK(!std::isnan(values[i]));
-        to[i] = static_cast<uint8_t>(static_cast<int>(std::clamp(values[i], 0.0f, 255.0f)));
+        to[i] = static_cast<uint8_t>(to_u8(values[i]));
     }
 }
 
@@ -105,6 +105,10 @@ void store_i8(std::span<const float> values, void* out) {
         const float value = std::clamp(values[i], -128.0f, 127.0f);
         to[i] = static_cast<int8_t>(static_cast<int>(value + std::copysign(0.5f, value)));
     }
+}
+
+bool has_fraction(float value) {
+    return value != static_cast<float>(static_cast<int>(value));
 }
 
 struct Range {
@@ -151,20 +155,51 @@ bool all_zero(const void* stored, size_t dim, Bits magnitude) {
 
 }  // namespace
 
-Check check(std::span<const float> values, Datatype type, Distance distance, size_t* position) {
+float to_u8(float value) {
+    return static_cast<float>(static_cast<int>(std::clamp(value, 0.0f, 255.0f)));
+}
+
+bool loses_content(std::span<const float> values, Datatype type, Distance distance) {
+    if (!is_byte(type)) {
+        // Floats can only underflow. One normal value outweighs the errors of all smaller ones.
+        const float normal = type == Datatype::f16 ? 0x1p-14f : 0x1p-100f;
+        const auto is_normal = [normal](float value) { return std::fabs(value) >= normal; };
+        if (type == Datatype::f32 || distance == Distance::cosine ||
+            std::ranges::any_of(values, is_normal))
+            return false;
+    }
+    std::vector<uint8_t> stored(row_bytes(type, values.size()));
+    encode(values, type, distance, stored.data());
+    const std::vector<float> decoded = decode_rows(stored, type, values.size());
+    double squared_error = 0;
+    for (size_t i = 0; i < values.size(); ++i) {
+        const double error = double{decoded[i]} - values[i];
+        squared_error += error * error;
+    }
+    return squared_error != 0 && 4 * squared_error >= squared_length(values);
+}
+
+Check check(std::span<const float> values, Datatype type, Distance distance, size_t* position,
+            Rounding rounding) {
     *position = 0;
     const Range range = range_of(type, distance);
     if (!all_inside(values, range)) {
         while (is_inside(values[*position], range)) ++*position;
         return std::isfinite(values[*position]) ? Check::out_of_range : Check::not_finite;
     }
-    // Rounding would turn embeddings of floats, which were sent by mistake, into zeros.
-    if (type != Datatype::i8 && distance != Distance::hamming) return Check::ok;
-    const auto fraction = std::ranges::find_if(
-        values, [](float value) { return value != static_cast<float>(static_cast<int>(value)); });
-    if (fraction == values.end()) return Check::ok;
-    *position = static_cast<size_t>(fraction - values.begin());
-    return Check::not_whole;
+    if (is_byte(type)) {
+        const auto fraction = std::ranges::find_if(values, has_fraction);
+        if (fraction == values.end()) return Check::ok;
+        // Rounding would turn embeddings of floats, which were sent by mistake, into zeros.
+        if (type == Datatype::i8 || distance == Distance::hamming ||
+            rounding == Rounding::of_write) {
+            *position = static_cast<size_t>(fraction - values.begin());
+            return Check::not_whole;
+        }
+    }
+    if (rounding == Rounding::any) return Check::ok;
+    const Datatype converted = rounding == Rounding::of_query ? query_type(type) : type;
+    return loses_content(values, converted, distance) ? Check::content_lost : Check::ok;
 }
 
 void encode(std::span<const float> values, Datatype type, Distance distance, void* out) {

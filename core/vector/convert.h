@@ -11,17 +11,29 @@
 
 namespace grape::vector {
 
-enum class Check : uint8_t { ok, not_finite, out_of_range, not_whole };
+enum class Check : uint8_t { ok, not_finite, out_of_range, not_whole, content_lost };
+// How much the conversion to a datatype may change a vector.
+enum class Rounding : uint8_t {
+    any,
+    of_query,  // encode_query() must keep the content; see loses_content()
+    of_write,  // encode() must keep the content, and store bytes exactly
+};
 
 // Checks whether a vector can be stored with this type and distance:
 //   not_finite     an element is NaN or infinite
 //   out_of_range   for u8, an element is outside 0 to 255.99; for i8, -128 to 127; for f16, it
-//   rounds to more than
-//                  65504; for a packed type, it exceeds 1e38 (both are allowed with cosine, which
-//                  normalises the vector before it is stored)
-//   not_whole      for i8 or the Hamming distance, an element has a fraction
+//                  rounds to more than 65504; for a packed type, it exceeds 1e38 (both are allowed
+//                  with cosine, which normalises the vector before it is stored)
+//   not_whole      an element has a fraction, for i8, the Hamming distance, or a write of u8
+//   content_lost   loses_content() is true, unless `rounding` is Rounding::any
 // Sets `position` to the index of the first invalid element, or to 0.
-Check check(std::span<const float> values, Datatype type, Distance distance, size_t* position);
+Check check(std::span<const float> values, Datatype type, Distance distance, size_t* position,
+            Rounding rounding = Rounding::any);
+// Whether encode() would move a vector of finite values by at least half of its length, for example
+// by turning small values into zeros.
+bool loses_content(std::span<const float> values, Datatype type, Distance distance);
+// Returns what u8 stores for a value: its whole part, limited to the range from 0 to 255.
+float to_u8(float value);
 
 // Converts a vector that passed check() to its stored form. Cosine vectors are normalised, except
 // for bytes and zero vectors. Values are rounded to nearest even for f16 and truncated for u8, as

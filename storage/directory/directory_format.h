@@ -6,7 +6,7 @@
 //   12 u32 flags                     encrypted)
 //
 // Flags: 1 has a store, 2 may have change feeds, 4 may have data that version 0.3 cannot read,
-// 8 may have payload files.
+// 8 may have payload files, 16 may have data that version 0.5 cannot read.
 //
 // Thread-safe: pure functions.
 #pragma once
@@ -28,6 +28,7 @@ struct Identity {
     bool is_encrypted = false;
     bool needs_version_0_4 = false;  // it had data that version 0.3 cannot read
     bool has_payload_files = false;  // it may have had some, which version 0.4 cannot read
+    bool needs_version_0_6 = false;  // it had ids with a spelling
 };
 
 IdentityBytes encode_identity(const Identity& identity);

@@ -1,10 +1,9 @@
-"""Tests points whose time has passed, but which are not deleted yet."""
+"""Tests when points expire, which values are refused, and points that have expired but are not deleted yet."""
 
 import os
 import random
 import time
-import warnings
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime, timedelta, timezone
 
 import grapedb
 import pytest
@@ -27,7 +26,7 @@ def test_reads_answer_as_they_do_after_the_deletion(number):
             return [*found, transaction.collection("c").count()]
 
     dice = random.Random(f"{os.environ['GRAPE_SEED']} {number}")
-    times = ["2001-01-01", "2999-01-01", ["2999-01-01", "2001-01-01"], None, 5]
+    times = ["2001-01-01", "2999-01-01", ["2999-01-01", "2001-01-01"], None, []]
     with grapedb.open(":memory:", background=False) as db:
         points = db.create_collection("c", dim=1, distance="dot", ttl_field="until")
         points.create_index("n", "integer")
@@ -61,16 +60,112 @@ def test_conditions_of_upserts_do_not_see_an_expired_point():
             assert points.count() == count
 
 
-@pytest.mark.parametrize(("zone", "until", "count"), [("PST8", "2999-01-01T12:00", 1), ("UTC0", "2999-01-01T12:00", 0),
-                                                      ("PST8", "2999-01-01T12:00-08:00", 0)])
-def test_a_time_without_a_zone_gets_one_warning(monkeypatch, zone, until, count):
-    monkeypatch.setenv("TZ", zone)
+ZONES = {"UTC0": 0, "PST8": -8, "AOE12": -12, "JST-9": 9}  # hours east of Greenwich
+WAYS = ["upsert", "set_payload", "key", "overwrite_payload", "transaction"]
+
+
+@pytest.fixture
+def move_to(monkeypatch):
+    def move(zone):
+        monkeypatch.setenv("TZ", zone)
+        time.tzset()
+
+    yield move
+    monkeypatch.undo()
     time.tzset()
-    with grapedb.open(":memory:") as db, warnings.catch_warnings(record=True, action="always") as caught:
-        db.create_collection("c", dim=1, ttl_field="until").upsert([1, 2], [[1], [1]], [{"until": until}] * 2)
-        db.create_collection("later", dim=1).upsert([1], [[1]], [{"until": until}])
-        db.collection("later").update(ttl_field="until")
-    assert ["without a zone" in str(each.message) for each in caught] == [True] * 2 * count
+
+
+def write(db, way, point, until):
+    """Gives a point of the collection `c` a value at `life.until`."""
+    points, payload = db.collection("c"), {"life": {"until": until}}
+    if way == "upsert":
+        points.upsert([point], [[1]], [payload])
+    elif way == "transaction":
+        with db.transaction() as transaction:
+            transaction.collection("c").upsert([point], [[1]], [payload])
+    else:
+        points.upsert([point], [[1]])
+        members = {"key": "life", "payload": payload["life"]} if way == "key" else {"payload": payload}
+        db.request({"set_payload" if way == "key" else way: {"collection_name": "c", "points": [point], **members}})
+
+
+def in_hours(hours, east=0):
+    return datetime.now(timezone(timedelta(hours=east))) + timedelta(hours=hours)
+
+
+def ids_of(db):
+    return [each.id for each in db.collection("c").scroll()]
+
+
+@pytest.mark.parametrize("way", WAYS)
+@pytest.mark.parametrize("zone", ZONES)
+def test_a_time_without_a_zone_expires_when_it_has_passed_in_utc_and_for_its_writer(move_to, zone, way):
+    east = ZONES[zone]
+    move_to(zone)
+    with grapedb.open("db", background=False, durability="none") as db:
+        db.create_collection("c", dim=1, ttl_field="life.until")
+        write(db, way, 1, in_hours(0.1, east).replace(tzinfo=None))
+        write(db, way, 2, in_hours(0.1).replace(tzinfo=None))
+        write(db, way, 3, in_hours(24.1, east).date().isoformat())
+        write(db, way, 4, in_hours(-0.1, min(east, 0)).replace(tzinfo=None))
+        write(db, way, 5, in_hours(-0.1, east))
+        assert ids_of(db) == [1, 2, 3]
+    move_to("UTC0")
+    with grapedb.open("db", background=False, durability="none") as db:
+        assert db.collection("c").set_payload({}, {"n": 1}).points == 3
+        db.request({"upsert_points": {"collection_name": "c", "update_mode": "insert_only", "points": [{"id": 1}]}})
+        db.optimize()
+        assert db.collection("c").info()["points_count"] == 3 and db.collection("c").get(1).payload["n"] == 1
+
+
+def test_the_zone_of_earlier_points_and_of_another_handle_is_unknown(move_to):
+    move_to("UTC0")
+    with grapedb.open("db", background=False) as db, grapedb.open("db") as guest:
+        for writer in (db, guest):
+            db.delete_collection("c")
+            db.create_collection("c", dim=1, ttl_field="life.until" if writer is guest else None)
+            for point, hours in enumerate((-11.9, -12.1)):
+                write(writer, "upsert", point, in_hours(hours).replace(tzinfo=None))
+            db.collection("c").update(ttl_field="life.until")
+            assert ids_of(db) == [0]
+            write(writer, "upsert", 0, in_hours(-11.9))  # the same row and nearly the same time, but with a zone
+            assert ids_of(db) == []
+
+
+@pytest.mark.parametrize("until", [1_600_000_000, 0, 1.5, True, "", "tomorrow", {"at": "2001-01-01"}, ["2999-01-01", 1]])
+def test_a_value_with_which_a_point_would_never_expire_is_refused(until):
+    with grapedb.open(":memory:") as db:
+        points = db.create_collection("c", dim=1)
+        write(db, "upsert", 7, until)
+        with pytest.raises(grapedb.InvalidError, match="point 7 would never expire"):
+            points.update(ttl_field="life.until")
+        assert "ttl_field" not in points.info()["config"]
+        points.delete([7])
+        points.update(ttl_field="life.until")
+        for way in WAYS:
+            with pytest.raises(grapedb.InvalidError, match="must be a date"):
+                write(db, way, 1, until)
+            write(db, way, 1, None)
+
+
+@pytest.mark.parametrize(("setting", "other"), [
+    ({"ttl_field": "until"}, {"ttl_field": "end"}), ({"change_feed_commits": 10}, {"change_feed_commits": 20}),
+    ({"recall": 0.995}, {"recall": 1}),
+    ({"strict_mode_config": {"enabled": True, "max_query_limit": 9}},
+     {"strict_mode_config": {"enabled": True, "max_query_limit": 8}}),
+    ({"sparse_vectors": {"s": {"model": "bm25", "options": {"k": 2, "b": 0.5}}}},
+     {"sparse_vectors": {"s": {"model": "bm25", "options": {"k": 3}}}})])
+def test_if_not_exists_drops_no_setting_that_changes_results(setting, other):
+    def create(name, members):
+        db.request({"create_collection": {"collection_name": name, "vectors": {}, "if_not_exists": True,
+                                          "sparse_vectors": {"s": {"model": "bm25"}}, **members}})
+
+    with grapedb.open(":memory:") as db:
+        for name, members in (("plain", {}), ("c", setting), ("c", setting), ("c", {})):
+            create(name, members)
+        for name, members in (("plain", setting), ("c", other)):
+            with pytest.raises(grapedb.ExistsError, match="exists, but its"):
+                create(name, members)
 
 
 @pytest.mark.parametrize("change", [("clear_payload",), ("overwrite_payload", {"n": 1}), ("delete_payload", ["until"]),

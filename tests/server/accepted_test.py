@@ -4,6 +4,7 @@ import math
 import pathlib
 import shutil
 
+import pytest
 from client_test import QdrantClient, grpc, m, messages
 from server_support import Server, wait_until
 
@@ -54,7 +55,15 @@ def check_bytes(client):
                                    "f": m.VectorParams(size=2, distance="Dot")}, shard_number=2)
     client.upsert("c", [m.PointStruct(id=i, vector={"b": [-3, 256.2], "f": [-3, 300]}) for i in range(4)])
     assert [each.vector for each in client.scroll("c", with_vectors=True)[0]] == [{"b": [0, 255], "f": [-3, 300]}] * 4
-    assert client.query_points("c", [-1, 999], using="b").points[0].score == 255 * 255
+    assert client.query_points("c", [-1, 300], using="b").points[0].score == 255 * 255
+    client.upsert("c", [m.PointStruct(id="6F9619FF8B86D011B42D00C04FC964FF", vector={"b": [1.7, 2.2]})])
+    last = client.scroll("c", with_vectors=True)[0][-1]
+    assert (last.id, last.vector) == ("6f9619ff-8b86-d011-b42d-00c04fc964ff", {"b": [1, 2]})
+    for lost in ([0.9, 0.2], [-9, 1], [999, 1]):
+        with pytest.raises(Exception, match="datatype uint8"):
+            client.upsert("c", [m.PointStruct(id=1, vector={"b": lost})])
+        with pytest.raises(Exception, match="datatype uint8"):
+            client.query_points("c", lost, using="b")
 
 
 def large_limits_return_everything(folder):

@@ -87,7 +87,7 @@ def _durability(value: Durability) -> tuple[int, int]:
 
 
 def _log(level: int, message: str) -> None:
-    if message.startswith(("ttl_field:", "options:")):  # a mistake of the program, not an event
+    if message.startswith("options:"):  # a mistake of the program, not an event
         with contextlib.suppress(Warning):  # A filter can make it an error, which cannot be raised here.
             warnings.warn(message, stacklevel=1)
             return

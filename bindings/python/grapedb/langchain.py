@@ -61,7 +61,7 @@ class GrapeVectorStore(VectorStore):
         """Adds texts in one commit, or replaces those with the same ids. A text without an id gets a random UUID."""
         texts = as_list(texts, "texts")
         names = [str(uuid.uuid4() if each is None else each) for each in _one_for_each(texts, ids, "ids")]
-        # The id is in the payload too, because the id of a point does not keep the spelling of a UUID.
+        # The id is in the payload too, because a point of an old collection lacks the spelling of a UUID.
         payloads = [{"id": name, "page_content": text, "metadata": metadata or {}}
                     for name, text, metadata in zip(names, texts, _one_for_each(texts, metadatas, "metadatas"),
                                                     strict=True)]

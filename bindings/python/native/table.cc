@@ -178,7 +178,7 @@ uint64_t rank_of(const fb::Points& points, uint32_t i) {
     if (points.uuids() != nullptr) return kKind | points.uuids()->Get(i)->high() >> 2;
     const fb::PointId& id = *points.ids()->Get(i);
     if (id.kind() == fb::IdKind::NUMBER) return std::min(id.number(), kKind - 1);
-    return id.kind() == fb::IdKind::UUID ? kKind | id.uuid()->high() >> 2 : 2 * kKind;
+    return id.uuid() != nullptr ? kKind | id.uuid()->high() >> 2 : 2 * kKind;
 }
 
 Ref read_page(const grape_buffer& buffer, bool wants_buffers) {

@@ -49,7 +49,8 @@ uintptr_t current_thread_number();
 // For core/base/clock.h.
 uint64_t wall_us();
 uint64_t monotonic_us();
-bool is_local_time_utc();
+// The most by which local time is behind UTC in any season. It is negative east of Greenwich.
+int local_time_lag_minutes();
 
 // Fills `out` with bytes that are suitable for keys. Returns 0 or an errno value.
 int fill_randomly(MutableBytes out);

@@ -112,10 +112,18 @@ void lower_thread_priority() {
 #endif
 }
 
-bool is_local_time_utc() {
+int local_time_lag_minutes() {
+    constexpr int kUnknown = 12 * 60;
+    constexpr time_t kMonthS = time_t{30} * 24 * 60 * 60;
     const time_t now = ::time(nullptr);
-    tm local = {};
-    return ::localtime_r(&now, &local) == nullptr || local.tm_gmtoff == 0;
+    long lag_s = LONG_MIN;
+    for (int month = 0; month < 12; month += 3) {
+        const time_t then = now + month * kMonthS;
+        tm local = {};
+        if (::localtime_r(&then, &local) == nullptr) return kUnknown;
+        lag_s = std::max(lag_s, -local.tm_gmtoff);
+    }
+    return static_cast<int>(lag_s / 60);
 }
 
 uint64_t wall_us() {

@@ -117,8 +117,9 @@ bool has_spare_descriptors(int) {
 void lower_thread_priority() {}
 
 // JavaScript writes its dates with a zone.
-bool is_local_time_utc() {
-    return true;
+// The zone of the browser is not known here, so this is the latest zone on Earth.
+int local_time_lag_minutes() {
+    return 12 * 60;
 }
 
 void release_free_memory() noexcept {}

@@ -128,10 +128,10 @@ void lower_thread_priority() {
     SetThreadPriority(GetCurrentThread(), THREAD_PRIORITY_BELOW_NORMAL);
 }
 
-bool is_local_time_utc() {
+int local_time_lag_minutes() {
     TIME_ZONE_INFORMATION zone = {};
-    const bool is_summer = GetTimeZoneInformation(&zone) == TIME_ZONE_ID_DAYLIGHT;
-    return zone.Bias + (is_summer ? zone.DaylightBias : 0) == 0;
+    if (GetTimeZoneInformation(&zone) == TIME_ZONE_ID_INVALID) return 12 * 60;
+    return static_cast<int>(zone.Bias + (zone.DaylightBias > 0 ? zone.DaylightBias : 0));
 }
 
 void release_free_memory() noexcept {}

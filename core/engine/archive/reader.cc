@@ -52,7 +52,7 @@ Status View::install(snapshot::Services& services) {
     services.log = stored::make_archived_log(fetcher, named, database_id, keys);
     services.store = std::move(state);
     services.directory = base::Path().read_only();
-    services.needs_version_0_4 = services.has_payload_files = true;
+    services.needs_version_0_4 = services.needs_version_0_6 = services.has_payload_files = true;
     return {};
 }
 

@@ -92,7 +92,7 @@ Status Backup::run() {
     GRAPE_TRY(write(id));
     const bool has_feeds = std::ranges::any_of(chosen_, std::mem_fn(&Chosen::has_feed));
     return made->complete({id, true, has_feeds, keys_ != nullptr, source_.needs_version_0_4,
-                           source_.has_payload_files});
+                           source_.has_payload_files, source_.needs_version_0_6});
 }
 
 Status Backup::write_keys() {

@@ -112,7 +112,9 @@ Result<uint32_t> StagedCommit::insert(StagedShard& shard, const payload::PointId
     entries.insert(entries.begin(), IdEntry{*row, shard.next_version});
     batch_.put(key, storage::encode_id_entries(entries));
     keys_.ids.insert_or_assign(key, std::move(entries));
-    shard.state->rows.insert(*row, id, writer_);
+    const bool keeps_spelling = id.spelling() != 0 && shard.collection->record().keeps_spellings;
+    if (keeps_spelling) GRAPE_TRY(services_.require_version_0_6());
+    shard.state->rows.insert(*row, keeps_spelling ? id : id.without_spelling(), writer_);
     shard.change.inserted.push_back(*row);
     return *row;
 }
@@ -157,9 +159,8 @@ Status StagedCommit::write_point(StagedShard& shard, uint32_t row, std::string_v
     if (!readable.ok()) {
         return Status::make_internal("point ", rows.id(row).to_string(), ": ", readable.message());
     }
-    services_.warn_of_local_ttl(*shard.collection, payload);
     std::string id;
-    rows.id(row).append_key(id);
+    rows.id(row).append_spelled_key(id);
     const std::string key = storage::point_key(shard.change.shard, row, shard.next_version);
     std::string value = storage::encode_point(id, payload);
     shard.state->payloads.note_written(row, value.size());

@@ -14,6 +14,7 @@
 
 #include "core/engine/commit/change_hash.h"
 #include "core/engine/commit/staged_shard.h"
+#include "core/engine/commit/write_origin.h"
 
 namespace grape::engine::commit {
 
@@ -51,6 +52,8 @@ class StagedCommit {
     int64_t time_us() const {
         return static_cast<int64_t>(wall_ms_ != 0 ? wall_ms_ : services_.clock->wall_ms()) * 1000;
     }
+    void set_origin(WriteOrigin origin) { origin_ = origin; }
+    WriteOrigin origin() const { return origin_; }
     bool alone() const { return alone_; }
     // Makes this the private state of a transaction, which is never sealed. It does not write to
     // the store or to in-memory segments that snapshots share, and its writes fail with Code::limit
@@ -170,6 +173,7 @@ class StagedCommit {
     const uint64_t commit_;
     const bool alone_;
     index::StopToken stop_;
+    WriteOrigin origin_;
     const uint64_t writer_ = base::next_writer();
     bool is_commit_ = false, kept_ = false;
     std::optional<uint64_t> private_bytes_max_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/nomem.h"
+#include "core/engine/snapshot/expired_rows.h"
 
 namespace grape::engine::maintenance {
 
@@ -12,10 +13,30 @@ using base::Status;
 namespace {
 
 constexpr size_t kPointsPerCommit = 1000;
-constexpr uint64_t kPointsPerSearch = 100'000;
+constexpr size_t kCommitsPerSearch = 100;
 constexpr uint64_t kSearchEveryUs = 15'000'000;
 
 }  // namespace
+
+Result<std::vector<request::FilterPtr>> find_expired(const snapshot::Services& services,
+                                                     const std::string& collection, int64_t now_us,
+                                                     size_t points_max, size_t points_per_filter) {
+    const std::shared_ptr<const snapshot::Snapshot> snapshot = services.snapshots.current();
+    GRAPE_ASSIGN(const snapshot::CollectionState* found, snapshot->find(collection));
+    std::vector<request::FilterPtr> filters;
+    if (found->collection->ttl_field() == nullptr) return filters;
+    GRAPE_ASSIGN(const auto state, found->shard->get());
+    const snapshot::ShardSnapshot shard(services, *found->collection, *state);
+    GRAPE_ASSIGN(const index::field::RowBitset expired,
+                 find_expired_rows(shard, now_us, zone_lag_us(*found->collection)));
+    const std::vector<uint32_t> rows = expired.list(expired.count());
+    for (auto rest = std::span(rows).first(std::min(rows.size(), points_max)); !rest.empty();) {
+        const auto part = rest.first(std::min(rest.size(), points_per_filter));
+        GRAPE_ASSIGN(filters.emplace_back(), filter_of_expired(shard, part, now_us));
+        rest = rest.subspan(part.size());
+    }
+    return filters;
+}
 
 int64_t Expiry::now_us() const {
     return static_cast<int64_t>(services_.clock->wall_ms()) * 1000;
@@ -31,34 +52,18 @@ std::vector<std::shared_ptr<const snapshot::Collection>> Expiry::collections() c
 
 Result<Expiry::Expired> Expiry::find(std::shared_ptr<const snapshot::Collection> collection,
                                      int64_t now_us) const {
-    query::FieldCondition expired;
-    GRAPE_ASSIGN(expired.key,
-                 payload::JsonPath::parse(collection->record().ttl_field, "ttl_field"));
-    expired.check = query::DatetimeRange{std::nullopt, std::nullopt, now_us, std::nullopt};
-    auto filter = std::make_shared<query::Filter>();
-    filter->must.emplace_back(std::move(expired));
-    request::ScrollPoints scroll;
-    scroll.collection = collection->name();
-    scroll.limit = kPointsPerSearch;
-    scroll.with_payload.kind = request::WithPayload::Kind::none;
-    scroll.filter = filter;
-    GRAPE_ASSIGN(const reply::ScrollReply found,
-                 read::scroll_points(services_, *services_.snapshots.current(), scroll));
-    Expired out{std::move(collection), filter, {}, !found.next_page_offset.has_value()};
-    for (const reply::ReplyPoint& point : found.points) out.ids.push_back(point.id);
-    return out;
+    GRAPE_ASSIGN(std::vector<request::FilterPtr> filters,
+                 find_expired(services_, collection->name(), now_us,
+                              kCommitsPerSearch * kPointsPerCommit, kPointsPerCommit));
+    const bool is_complete = filters.size() < kCommitsPerSearch;
+    return Expired{std::move(collection), std::move(filters), is_complete};
 }
 
 Status Expiry::delete_next(Expired& expired) const {
-    const size_t left = expired.ids.size() - std::min(expired.ids.size(), kPointsPerCommit);
-    query::HasId ids;
-    ids.ids.assign(expired.ids.begin() + static_cast<std::ptrdiff_t>(left), expired.ids.end());
-    expired.ids.resize(left);
-    auto selection = std::make_shared<query::Filter>(*expired.filter);
-    selection->must.emplace_back(std::move(ids));
     request::DeletePoints deletion;
     deletion.collection = expired.collection->name();
-    deletion.selection.filter = std::move(selection);
+    deletion.selection.filter = std::move(expired.filters.back());
+    expired.filters.pop_back();
     return delete_points_(deletion, expired.collection->record().ttl_field);
 }
 
@@ -78,15 +83,15 @@ bool Expiry::delete_some() {
         for (const auto& collection : collections()) {
             Result<Expired> found = find(collection, now_us());
             log_failure(*collection, found.status());
-            if (found.ok() && !found->ids.empty()) found_.push_back(std::move(found).value());
+            if (found.ok() && !found->filters.empty()) found_.push_back(std::move(found).value());
         }
         if (found_.empty()) return false;
     }
     Expired& expired = found_.back();
     const Status deleted = delete_next(expired);
     log_failure(*expired.collection, deleted);
-    if (deleted.ok() && expired.ids.empty() && !expired.is_complete) next_search_us_ = 0;
-    if (!deleted.ok() || expired.ids.empty()) found_.pop_back();
+    if (deleted.ok() && expired.filters.empty() && !expired.is_complete) next_search_us_ = 0;
+    if (!deleted.ok() || expired.filters.empty()) found_.pop_back();
     return true;
 }
 
@@ -95,7 +100,7 @@ Status Expiry::delete_from(const std::shared_ptr<const snapshot::Collection>& co
     for (bool more = true; more;) {
         GRAPE_ASSIGN(Expired expired, find(collection, now_us));
         more = !expired.is_complete;
-        while (!expired.ids.empty()) {
+        while (!expired.filters.empty()) {
             GRAPE_TRY(stop.check_now());
             GRAPE_TRY(delete_next(expired));
         }

@@ -11,9 +11,16 @@
 #include <functional>
 #include <optional>
 
-#include "core/engine/read/read_points.h"
+#include "core/engine/snapshot/services.h"
+#include "core/index/stop_token.h"
 
 namespace grape::engine::maintenance {
+
+// Returns filters that select up to `points_max` expired points, each at most `points_per_filter`.
+base::Result<std::vector<request::FilterPtr>> find_expired(const snapshot::Services& services,
+                                                           const std::string& collection,
+                                                           int64_t now_us, size_t points_max,
+                                                           size_t points_per_filter);
 
 class Expiry {
   public:
@@ -34,9 +41,8 @@ class Expiry {
     // Expired points of a collection that are not deleted yet.
     struct Expired {
         std::shared_ptr<const snapshot::Collection> collection;
-        request::FilterPtr filter;
-        std::vector<payload::PointId> ids;
-        bool is_complete = true;  // false if there were too many for one search
+        std::vector<request::FilterPtr> filters;  // one for each commit
+        bool is_complete = true;                  // false if there were too many for one search
     };
     base::Result<Expired> find(std::shared_ptr<const snapshot::Collection> collection,
                                int64_t now_us) const;

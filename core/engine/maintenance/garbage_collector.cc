@@ -201,7 +201,7 @@ class Slice {
 
     Status add_id(uint32_t row, std::string_view point_value) {
         GRAPE_ASSIGN(const storage::PointValue value, storage::decode_point(point_value));
-        GRAPE_ASSIGN(const payload::PointId id, payload::PointId::from_key(value.id));
+        GRAPE_ASSIGN(const payload::PointId id, payload::PointId::from_spelled_key(value.id));
         ids_.emplace_back(id, row);
         bytes_ += storage::shard_prefix(Tree::ids, item_.shard).size() + value.id.size();
         return {};

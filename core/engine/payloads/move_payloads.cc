@@ -131,7 +131,7 @@ Status Move::cut_from_store() {
     uint64_t bytes = 0;
     for (const Copied& each : to_cut_) {
         id.clear();
-        rows_.id(each.row).append_key(id);
+        rows_.id(each.row).append_spelled_key(id);
         batch.put(storage::point_key(key_, each.row, rows_.payload_version(each.row)),
                   storage::encode_point(id, {}));
         bytes += each.size_bytes;

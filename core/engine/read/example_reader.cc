@@ -168,15 +168,16 @@ Result<ExampleReader::Plain> ExampleReader::read_vector(const request::Example& 
         return Status::make_unsupported(
             at.say("no embedder is registered for the model '", document->model, "'"));
     }
+    constexpr auto kRounding = vector::Rounding::of_query;
     snapshot::VectorReader reader;
     const snapshot::Collection& collection = reader_.collection();
     const uint32_t number = field_.number;
     if (const auto* sparse = std::get_if<request::SparseData>(&example)) {
-        GRAPE_TRY(snapshot::check_input(collection, number, *sparse, reader, at.text()));
+        GRAPE_TRY(snapshot::check_input(collection, number, *sparse, reader, at.text(), kRounding));
         return Plain{sparse->values, sparse->indices};
     }
     const auto& data = std::get<request::VectorData>(example);
-    GRAPE_TRY(snapshot::check_input(collection, number, data, reader, at.text()));
+    GRAPE_TRY(snapshot::check_input(collection, number, data, reader, at.text(), kRounding));
     const std::span<const float> values = reader.floats(data);
     GRAPE_TRY(take(values.size(), at));
     return Plain{{values.begin(), values.end()}, {}};
@@ -212,6 +213,17 @@ Result<query::Example> ExampleReader::encode_checked(Plain plain, const FieldPat
         vector::Check::ok)
         return Status::make_invalid(
             at.say("the examples result in a vector with infinite elements"));
+    const vector::Datatype type = field_.shape.datatype;
+    if (vector::is_byte(type) &&
+        std::ranges::any_of(plain.values, [](float each) { return each != 0; })) {
+        std::vector<uint8_t> bytes(plain.values.size());
+        vector::encode_query(plain.values, type, field_.distance, bytes.data());
+        if (vector::is_zero(bytes.data(), type, bytes.size())) {
+            return Status::make_invalid(
+                at.say("the average of the examples is zero in the datatype ",
+                       vector::datatype_name(type), "; use the strategy sum_scores or best_score"));
+        }
+    }
     return encode(std::move(plain));
 }
 

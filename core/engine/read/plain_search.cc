@@ -30,7 +30,7 @@ std::optional<query::Nearest> encode_plain(const snapshot::Collection& collectio
     snapshot::VectorReader reader;
     const std::span<const float> values = reader.floats(*plain_query(request));
     if (record.kind != vector::VectorKind::dense ||
-        !snapshot::check_vector(collection, number, values, "").ok()) {
+        !snapshot::check_vector(collection, number, values, "", vector::Rounding::of_query).ok()) {
         return std::nullopt;
     }
     query::Nearest out{

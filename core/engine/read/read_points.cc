@@ -32,7 +32,7 @@ class Page {
             if (!matches) return true;
         }
         if (list_.rows.size() == request_.limit) {
-            reply_.next_page_offset = id;
+            reply_.next_page_offset = request_.any_order ? id : reader_.shard().id(row);
             return false;
         }
         list_.rows.push_back(row);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/engine/read/ids_of_keys.h"
+#include "core/engine/snapshot/expired_rows.h"
 
 namespace grape::engine::read {
 
@@ -44,17 +45,11 @@ Result<std::unique_ptr<ShardReader>> ShardReader::open(const snapshot::Services&
     return reader;
 }
 
-// The range up to the last whole second is separate, so that its answer comes from the cache.
 Status ShardReader::find_expired_at(uint64_t time_ms) {
-    query::DatetimeRange old, recent;
-    old.lte = recent.gt = static_cast<int64_t>(time_ms / 1000) * 1'000'000;
-    recent.lte = static_cast<int64_t>(time_ms) * 1000;
-    query::Filter filter;
-    for (const query::DatetimeRange& each : {old, recent})
-        filter.should.emplace_back(query::FieldCondition{collection().ttl_field()->path, each});
-    GRAPE_ASSIGN(const auto rows, query::RowFilter::make(filter, shard_));
-    GRAPE_TRY(rows->settle());
-    expired_ = rows->count_max() == 0 ? std::nullopt : std::optional(rows->possible());
+    GRAPE_ASSIGN(index::field::RowBitset rows,
+                 snapshot::find_expired_rows(shard_, static_cast<int64_t>(time_ms) * 1000,
+                                             snapshot::zone_lag_us(collection())));
+    expired_ = rows.any() ? std::optional(std::move(rows)) : std::nullopt;
     return {};
 }
 

@@ -207,7 +207,7 @@ Status Load::rows_from_points() {
             const auto death = deleted.find(key->row);
             if (death != deleted.end() && death->second >= key->version) return {};
             GRAPE_ASSIGN(const storage::PointValue value, storage::decode_point(raw_value));
-            GRAPE_ASSIGN(const payload::PointId id, payload::PointId::from_key(value.id));
+            GRAPE_ASSIGN(const payload::PointId id, payload::PointId::from_spelled_key(value.id));
             if (!rows.alive(key->row)) rows.insert(key->row, id, writer_);
             // The keys of a row are sorted by version, so the newest one overwrites the others.
             rows.set_payload_version(key->row, key->version, writer_);
@@ -228,7 +228,7 @@ Status Load::refresh_row(uint32_t row, uint64_t version) {
                                 if (!key) return Status::make_corrupt("store: malformed point key");
                                 GRAPE_ASSIGN(const storage::PointValue value,
                                              storage::decode_point(raw_value));
-                                GRAPE_ASSIGN(id, payload::PointId::from_key(value.id));
+                                GRAPE_ASSIGN(id, payload::PointId::from_spelled_key(value.id));
                                 newest = key->version;
                                 size_bytes = raw_value.size();
                                 return {};

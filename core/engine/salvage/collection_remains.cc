@@ -33,7 +33,7 @@ Status ignore_damage(const Sources& sources, const Status& status) {
 // written.
 Result<storage::PointValue> checked_point(std::string_view stored) {
     GRAPE_ASSIGN(const storage::PointValue point, storage::decode_point(stored));
-    GRAPE_TRY(payload::PointId::from_key(point.id).status());
+    GRAPE_TRY(payload::PointId::from_spelled_key(point.id).status());
     if (!point.is_moved()) GRAPE_TRY(payload::validate_payload(point.payload));
     return point;
 }
@@ -297,7 +297,7 @@ Status PointReader::read_lost_payloads() {
 Status PointReader::emit(uint32_t row, uint64_t version, const storage::PointValue& value,
                          bool is_suspect) {
     Point point;
-    GRAPE_ASSIGN(point.input.id, payload::PointId::from_key(value.id));
+    GRAPE_ASSIGN(point.input.id, payload::PointId::from_spelled_key(value.id));
     point.input.payload = value.payload;
     point.bytes = value.payload.size();
     point.row = row;

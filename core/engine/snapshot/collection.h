@@ -1,6 +1,6 @@
 // Collection: the schema of one collection: its named vectors, payload indexes and metadata.
 // A changed setting creates a new Collection.
-// Immutable, except for its result cache.
+// Immutable, except for its result cache and its notes on expiry.
 #pragma once
 
 #include <atomic>
@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/mutex.h"
 #include "core/engine/snapshot/result_cache.h"
 #include "core/index/dense/settings.h"
 #include "core/index/vector_file.h"
@@ -80,10 +81,18 @@ class Collection {
     const Field* tenant_field() const;
     // The index of `ttl_field`, or null.
     const Field* ttl_field() const { return ttl_field_; }
+    // When the payload that a row got in a version expires.
+    struct DueRow {
+        uint32_t row = 0;
+        uint64_t payload_version = 0;
+        int64_t due_us = 0;
+    };
     // What requests have found out about that field.
     struct TtlNotes {
         std::atomic<uint64_t> quiet_period{UINT64_MAX};  // see ShardReader::find_expired()
-        std::atomic<bool> has_lacked_zone{false};
+        base::Mutex mutex;
+        // Sorted by row; see find_expired_rows(). May be null.
+        std::shared_ptr<const std::vector<DueRow>> due_rows GRAPE_GUARDED_BY(mutex);
     };
     TtlNotes& ttl_notes() const { return ttl_notes_; }
 

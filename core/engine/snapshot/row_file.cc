@@ -29,7 +29,8 @@ enum : uint32_t {
     kIdLow,
     kRowVersion,
     kPayloadVersion,
-    kLocations
+    kLocations,
+    kSpelling = kTextAt  // a UUID has no text
 };
 
 size_t align_up(size_t size) {
@@ -85,6 +86,7 @@ void add_row(const RowLeaf& leaf, uint32_t slot, uint32_t place, std::span<Colum
         const payload::UuidBytes uuid = id.as_uuid();
         columns[kIdHigh].add(place, base::load_be<uint64_t>(uuid.data()));
         columns[kIdLow].add(place, base::load_be<uint64_t>(uuid.data() + 8));
+        columns[kSpelling].add(place, id.spelling());
     } else {
         columns[kTextSize].add(place, id.as_string().size());
         columns[kTextAt].add(place, strings.size());
@@ -313,7 +315,7 @@ payload::PointId RowFiles::id(uint32_t row) const {
     const auto kind = static_cast<IdKind>(found[kIdKind]);
     if (kind == IdKind::number) return payload::PointId::number(found[kIdHigh]);
     if (kind == IdKind::uuid)
-        return payload::PointId::uuid_of_halves(found[kIdHigh], found[kIdLow]);
+        return payload::PointId::uuid_of_halves(found[kIdHigh], found[kIdLow], found[kSpelling]);
     std::string key(1, static_cast<char>(kind));
     key.append(found.part->strings + found[kTextAt], static_cast<size_t>(found[kTextSize]));
     // This cannot fail: open() verified the record.

@@ -1,9 +1,6 @@
 #include "core/engine/snapshot/services.h"
 
-#include "core/base/datetime.h"
 #include "core/base/system/machine.h"
-#include "core/base/system/process.h"
-#include "core/payload/payload_values.h"
 #include "storage/directory/directory.h"
 #include "storage/key_format.h"
 
@@ -13,24 +10,6 @@ uint32_t Services::build_threads() const {
     const uint64_t cores = base::system::usable_machine().cores;
     return static_cast<uint32_t>(build_threads_max == 0 ? cores
                                                         : std::min(cores, build_threads_max));
-}
-
-// The Python package knows this message by its first word.
-void Services::warn_of_local_ttl(const Collection& collection, std::string_view encoded) const {
-    const Collection::Field* const field = collection.ttl_field();
-    if (field == nullptr || collection.ttl_notes().has_lacked_zone) return;
-    const auto lacks_zone = [](payload::PayloadView value) {
-        return value.kind() == base::JsonKind::string &&
-               base::is_time_without_zone(value.as_string());
-    };
-    if (!payload::any_element_at(payload::PayloadView(encoded), field->path, lacks_zone)) return;
-    if (collection.ttl_notes().has_lacked_zone.exchange(true) || base::system::is_local_time_utc())
-        return;
-    base::log(
-        logger, base::LogLevel::warning,
-        base::cat("ttl_field: '", collection.record().ttl_field, "' in collection '",
-                  collection.name(),
-                  "' has a time without a zone, which means UTC and not local time; add the zone"));
 }
 
 void Services::lend_to_cache() {
@@ -105,6 +84,10 @@ base::Status set_flag(const base::Path& directory, bool storage::directory::Iden
 
 base::Status Services::require_version_0_4() {
     return set_flag(directory, &storage::directory::Identity::needs_version_0_4, needs_version_0_4);
+}
+
+base::Status Services::require_version_0_6() {
+    return set_flag(directory, &storage::directory::Identity::needs_version_0_6, needs_version_0_6);
 }
 
 base::Status Services::require_version_for(vector::Datatype type, vector::Distance distance) {

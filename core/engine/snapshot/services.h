@@ -61,7 +61,7 @@ struct Services {
     std::atomic<uint64_t> unflushed_bytes{0};  // vectors waiting for a flush; an upper bound
     // Deleted keys and their values that the tables of the store may still contain.
     std::atomic<uint64_t> removed_bytes{0};
-    std::atomic<bool> needs_version_0_4{false},
+    std::atomic<bool> needs_version_0_4{false}, needs_version_0_6{false},
         has_payload_files{false};      // flags in the file GRAPE
     uint64_t discarded_log_bytes = 0;  // incomplete writes discarded at open
 
@@ -84,8 +84,6 @@ struct Services {
         base::log(logger, base::LogLevel::warning,
                   base::cat("collection '", collection.name(), "': ", parts...));
     }
-    // Warns, once for a collection, if a point may expire at another time than its writer meant.
-    void warn_of_local_ttl(const Collection& collection, std::string_view encoded) const;
     // Call it once `blobs` is set, and before the first reservation.
     void lend_to_cache();
     // Estimates the size of the payloads of a collection on disk.
@@ -100,6 +98,8 @@ struct Services {
     // Makes version 0.3 refuse the database. The leader of the commit queue calls this before it
     // writes data that such a library would misread.
     base::Status require_version_0_4();
+    // The same for version 0.5.
+    base::Status require_version_0_6();
     // The same for version 0.4, before the first payload file.
     base::Status require_payload_files();
     // Makes the versions refuse the database that do not know such vectors.

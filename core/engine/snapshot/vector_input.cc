@@ -20,14 +20,14 @@ std::string describe(const Collection& collection, const storage::VectorRecord& 
 }
 
 Status check_multi(const Collection& collection, uint32_t number, const request::VectorData& data,
-                   VectorReader& reader, const std::string& path) {
+                   VectorReader& reader, const std::string& path, vector::Rounding rounding) {
     const std::span<const float> values = reader.floats(data);
     for (size_t i = 0; i < std::max(data.vectors, 1u); ++i) {
         const std::span<const float> each = values.subspan(i * data.dim, data.dim);
         // Build the path only if there is an error.
-        if (check_vector(collection, number, each, "").ok()) continue;
+        if (check_vector(collection, number, each, "", rounding).ok()) continue;
         return check_vector(collection, number, each,
-                            data.vectors == 0 ? path : base::cat(path, "[", i, "]"));
+                            data.vectors == 0 ? path : base::cat(path, "[", i, "]"), rounding);
     }
     return {};
 }
@@ -58,7 +58,7 @@ std::span<const float> VectorReader::floats(const request::VectorData& data) {
 }
 
 Status check_vector(const Collection& collection, uint32_t number, std::span<const float> values,
-                    const std::string& path) {
+                    const std::string& path, vector::Rounding rounding) {
     const storage::VectorRecord& record = collection.vector(number);
     if (values.size() != record.size) {
         return Status::make_invalid(
@@ -70,7 +70,7 @@ Status check_vector(const Collection& collection, uint32_t number, std::span<con
             .because(base::Reason::wrong_dimension, record.size, values.size());
     }
     size_t position = 0;
-    switch (vector::check(values, record.datatype, record.distance, &position)) {
+    switch (vector::check(values, record.datatype, record.distance, &position, rounding)) {
         case vector::Check::ok:
             return {};
         case vector::Check::not_finite:
@@ -79,7 +79,13 @@ Status check_vector(const Collection& collection, uint32_t number, std::span<con
             return Status::make_invalid(path, "[", position, "]: ", values[position],
                                         " is not a whole number, but ",
                                         describe(collection, record), " has the datatype ",
-                                        vector::datatype_name(record.datatype));
+                                        vector::datatype_name(record.datatype),
+                                        "; scale and round the values, or use another datatype");
+        case vector::Check::content_lost:
+            return Status::make_invalid(path, ": the values are too small for the datatype ",
+                                        vector::datatype_name(record.datatype), " of ",
+                                        describe(collection, record),
+                                        "; scale them, or use another datatype");
         case vector::Check::out_of_range:
             return Status::make_invalid(
                 path, "[", position, "]: ", values[position],
@@ -93,7 +99,7 @@ Status check_vector(const Collection& collection, uint32_t number, std::span<con
 }
 
 Status check_input(const Collection& collection, uint32_t number, const request::VectorInput& input,
-                   VectorReader& reader, const std::string& path) {
+                   VectorReader& reader, const std::string& path, vector::Rounding rounding) {
     const storage::VectorRecord& record = collection.vector(number);
     if (const auto* document = std::get_if<request::Document>(&input)) {
         return Status::make_unsupported(path, ": no embedder is registered for the model '",
@@ -113,7 +119,7 @@ Status check_input(const Collection& collection, uint32_t number, const request:
         return Status::make_invalid(path, ": ", describe(collection, record),
                                     " is a single vector, not a multi-vector");
     }
-    return check_multi(collection, number, *data, reader, path);
+    return check_multi(collection, number, *data, reader, path, rounding);
 }
 
 uint32_t stored_bytes(const Collection& collection, uint32_t number,

@@ -26,11 +26,12 @@ class VectorReader {
 // Checks whether `values` can be stored as vector `number` of the collection, or as one of the
 // vectors of a multi-vector. `path` is the name of the field in error messages.
 base::Status check_vector(const Collection& collection, uint32_t number,
-                          std::span<const float> values, const std::string& path);
+                          std::span<const float> values, const std::string& path,
+                          vector::Rounding rounding);
 // The same for any kind of vector.
 base::Status check_input(const Collection& collection, uint32_t number,
                          const request::VectorInput& input, VectorReader& reader,
-                         const std::string& path);
+                         const std::string& path, vector::Rounding rounding);
 
 // The size of the stored form, and the function that writes it. The vector must have passed
 // check_input().

@@ -49,10 +49,12 @@ Result<std::shared_ptr<const snapshot::Collection>> Transaction::use_name(const 
 // --- writes ---
 
 Result<Transaction::Buffered> Transaction::take(const write::OperationRef& operation,
-                                                const std::string& path) {
+                                                const std::string& path,
+                                                commit::WriteOrigin origin) {
     Buffered out;
+    out.origin = origin;
     GRAPE_ASSIGN(out.collection, use_name(write::collection_of(operation)));
-    GRAPE_TRY(write::check_operation(*out.collection, operation, path));
+    GRAPE_TRY(write::check_operation(*out.collection, operation, path, origin));
     GRAPE_ASSIGN(out.bytes, buffered_bytes(operation));
     const uint64_t bytes_max = services_.sizes.transaction_bytes_max;
     if (out.bytes > bytes_max - std::min(bytes_, bytes_max)) {
@@ -81,6 +83,7 @@ void Transaction::note_write(const Buffered& buffered) {
 Status Transaction::apply(commit::StagedCommit& staged, const std::vector<Buffered>& operations,
                           bool batch) {
     for (size_t i = 0; i < operations.size(); ++i) {
+        staged.set_origin(operations[i].origin);
         GRAPE_TRY(write::apply_operation(staged, write::operation_ref(operations[i].operation),
                                          write::operation_path(batch, i),
                                          operations[i].collection.get()));
@@ -108,7 +111,7 @@ Status Transaction::rebuild(index::StopToken stop) {
 }
 
 Status Transaction::write(const std::vector<write::OperationRef>& operations, bool batch,
-                          index::StopToken stop) {
+                          commit::WriteOrigin origin, index::StopToken stop) {
     if (options_.read_only) {
         return Status::make_invalid("transaction: ", options_.id, " is read-only");
     }
@@ -119,7 +122,8 @@ Status Transaction::write(const std::vector<write::OperationRef>& operations, bo
     std::vector<Buffered> taken;
     uint64_t bytes = 0;
     for (size_t i = 0; i < operations.size(); ++i) {
-        GRAPE_ASSIGN(Buffered buffered, take(operations[i], write::operation_path(batch, i)));
+        GRAPE_ASSIGN(Buffered buffered,
+                     take(operations[i], write::operation_path(batch, i), origin));
         bytes += buffered.bytes;
         // Do this even if the operation fails below: the error tells the caller something about the
         // points, which therefore count as read.
@@ -303,6 +307,7 @@ Status Transaction::replay(commit::StagedCommit& staged) const {
     staged.set_time(first_read_ms_);
     for (size_t i = 0; i < operations_.size(); ++i) {
         const Buffered& each = operations_[i];
+        staged.set_origin(each.origin);
         GRAPE_TRY(write::apply_operation(staged, write::operation_ref(each.operation),
                                          base::cat("transaction.operations[", i, "]."),
                                          each.collection.get()));

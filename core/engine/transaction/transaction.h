@@ -49,7 +49,7 @@ class Transaction {
     // Buffers all of the operations or none. With `batch`, error messages contain the index of the
     // operation.
     base::Status write(const std::vector<write::OperationRef>& operations, bool batch,
-                       index::StopToken stop = {});
+                       commit::WriteOrigin origin = {}, index::StopToken stop = {});
     // The snapshot with the transaction's own writes. Valid until the next call that changes the
     // transaction.
     base::Result<const snapshot::Snapshot*> read_snapshot(index::StopToken stop = {});
@@ -81,6 +81,7 @@ class Transaction {
         request::PointOperation operation;
         std::shared_ptr<const snapshot::Collection> collection;
         uint64_t bytes = 0;
+        commit::WriteOrigin origin;
     };
     struct Savepoint {
         std::string name;
@@ -88,7 +89,8 @@ class Transaction {
     };
 
     base::Result<std::shared_ptr<const snapshot::Collection>> use_name(const std::string& name);
-    base::Result<Buffered> take(const write::OperationRef& operation, const std::string& path);
+    base::Result<Buffered> take(const write::OperationRef& operation, const std::string& path,
+                                commit::WriteOrigin origin);
     void note_write(const Buffered& buffered);
     base::Status apply(commit::StagedCommit& staged, const std::vector<Buffered>& operations,
                        bool batch);

@@ -338,7 +338,7 @@ void Verifier::verify_row(const snapshot::Collection& collection, const snapshot
     const auto value = storage::decode_point(**stored);
     if (!value.ok()) return check(value.status(), where);
     std::string key;
-    id.append_key(key);
+    id.append_spelled_key(key);
     if (value->id != key) problem(where + ": the stored point has a different id");
     if (!value->is_moved()) check(payload::validate_payload(value->payload), where);
     if (value->is_moved() || !shard.payloads.parts().empty()) {

@@ -2,6 +2,8 @@
 
 #include "core/base/bytes.h"
 #include "core/engine/commit/change_feed.h"
+#include "core/engine/write/expiry_values.h"
+#include "core/engine/write/setting_difference.h"
 #include "core/engine/write/vector_records.h"
 #include "core/request/validate.h"
 
@@ -107,17 +109,20 @@ Status allow_new_settings(commit::StagedCommit& staged, const request::Collectio
 }
 
 storage::CollectionRecord make_record(const request::CreateCollection& request, uint32_t number,
-                                      uint64_t commit) {
+                                      const commit::StagedCommit& staged) {
     storage::CollectionRecord record;
     record.number = number;
     record.name = request.collection;
-    record.created_commit = commit;
+    record.created_commit = staged.commit();
     record.vectors = vector_records(request.config);
     record.next_vector_id = static_cast<uint32_t>(record.vectors.size());
     record.metadata = payload::encode_payload_value(request.config.metadata);
     record.settings = snapshot::encode_settings(request.config);
     record.ttl_field = request.config.ttl_field;
     record.change_feed_commits = request.config.change_feed_commits;
+    if (staged.origin().follows_0_5) return record;
+    record.keeps_spellings = true;
+    if (!record.ttl_field.empty()) record.zone_lag_minutes = 0;
     return record;
 }
 
@@ -152,9 +157,11 @@ std::string difference_of_all(const snapshot::Collection& collection,
     return {};
 }
 
-Status check_same_vectors(const snapshot::Collection& collection,
-                          const request::CreateCollection& request) {
-    const std::string found = difference_of_all(collection, vector_records(request.config));
+Status check_same(const snapshot::Collection& collection, const request::CreateCollection& request,
+                  commit::WriteOrigin origin) {
+    std::string found = difference_of_all(collection, vector_records(request.config));
+    if (found.empty() && !origin.follows_0_5)
+        found = setting_difference(collection.config(), request.config);
     if (found.empty()) return {};
     return Status::make_exists("collection_name: collection '", request.collection,
                                "' exists, but ", found)
@@ -225,11 +232,11 @@ struct AliasAction {
 Status apply_create(commit::StagedCommit& staged, const request::CreateCollection& request) {
     if (request.if_not_exists) {
         const auto existing = staged.find(request.collection);
-        if (existing.ok()) return check_same_vectors(*(*existing)->collection, request);
+        if (existing.ok()) return check_same(*(*existing)->collection, request, staged.origin());
     }
     GRAPE_TRY(check_free(staged.state(), request.collection, "collection_name"));
     const uint32_t number = staged.state().next_collection;
-    storage::CollectionRecord record = make_record(request, number, staged.commit());
+    storage::CollectionRecord record = make_record(request, number, staged);
     GRAPE_TRY(check_settings(record.settings));
     if (record.change_feed_commits != 0) GRAPE_TRY(commit::allow_feeds(staged));
     GRAPE_TRY(allow_new_settings(staged, request.config));
@@ -263,7 +270,16 @@ Status apply_update(commit::StagedCommit& staged, const request::UpdateCollectio
         });
         GRAPE_ASSIGN(record.metadata, payload::encode_payload(merged, "metadata"));
     }
-    if (request.ttl_field) record.ttl_field = *request.ttl_field;
+    if (request.ttl_field && *request.ttl_field != record.ttl_field) {
+        record.ttl_field = *request.ttl_field;
+        record.zone_lag_minutes.reset();
+        if (!record.ttl_field.empty() && staged.origin().checks_values()) {
+            GRAPE_ASSIGN(const auto points, old->shard->get());
+            GRAPE_ASSIGN(
+                record.zone_lag_minutes,
+                check_stored_times(staged.source(*old->collection, *points), record.ttl_field));
+        }
+    }
     if (request.change_feed_commits) record.change_feed_commits = *request.change_feed_commits;
     request::CollectionConfig config = old->collection->config();
     merge_setting(config.hnsw_config, request.hnsw_config);

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <unordered_map>
 
-#include "core/base/datetime.h"
 #include "core/base/limits.h"
+#include "core/engine/snapshot/expired_rows.h"
 #include "core/engine/snapshot/vector_input.h"
 #include "core/engine/snapshot/vector_model.h"
+#include "core/engine/write/expiry_values.h"
 #include "core/engine/write/keep_models.h"
 #include "core/engine/write/payload_copies.h"
-#include "core/payload/payload_values.h"
 #include "core/query/row_filter.h"
 #include "core/request/validate.h"
 
@@ -83,6 +83,12 @@ class PointWriter {
     Status check_rewrite(size_t payload_bytes);
     Status change_payload(uint32_t row, const PayloadEdit& edit);
     Status upsert_one(const request::UpsertPoints& operation, size_t index, bool is_skipped);
+    bool can_expire() const {
+        return shard_.collection->ttl_field() != nullptr && staged_.has_time();
+    }
+    int64_t zone_lag_us() const {
+        return staged_.origin().follows_0_5 ? 0 : snapshot::zone_lag_us(*shard_.collection);
+    }
     Result<bool> has_expired(uint32_t row);
     bool has_any_vector(uint32_t row) const;
     void store_vector(uint32_t number, uint32_t row, const request::VectorInput& input);
@@ -112,16 +118,10 @@ void PointWriter::store_vector(uint32_t number, uint32_t row, const request::Vec
 }
 
 Result<bool> PointWriter::has_expired(uint32_t row) {
-    const snapshot::Collection::Field* const field = shard_.collection->ttl_field();
-    if (field == nullptr || !staged_.has_time()) return false;
+    if (!can_expire()) return false;
     GRAPE_TRY(staged_.write_drafts(shard_));
     GRAPE_ASSIGN(const std::string stored, staged_.source(shard_).payload(row));
-    const auto now_us = staged_.time_us();
-    return payload::any_element_at(
-        payload::PayloadView(stored), field->path, [now_us](payload::PayloadView value) {
-            return value.kind() == base::JsonKind::string &&
-                   base::parse_datetime_us(value.as_string()).value_or(INT64_MAX) <= now_us;
-        });
+    return snapshot::expires_at_us(*shard_.collection, stored, zone_lag_us()) <= staged_.time_us();
 }
 
 bool PointWriter::has_any_vector(uint32_t row) const {
@@ -254,14 +254,15 @@ Result<std::vector<uint32_t>> PointWriter::rows_of(const request::PointSelection
 
 Result<std::vector<uint32_t>> PointWriter::rows_to_edit(const request::PointSelection& selection,
                                                         bool must_exist) {
-    const snapshot::Collection::Field* const ttl = shard_.collection->ttl_field();
-    if (selection.filter == nullptr || ttl == nullptr || !staged_.has_time())
-        return rows_of(selection, must_exist);
-    query::DatetimeRange past;
-    past.lte = staged_.time_us();
-    query::Filter filter = *selection.filter;
-    filter.must_not.emplace_back(query::FieldCondition{ttl->path, past});
-    return rows_that_match(filter);
+    GRAPE_ASSIGN(std::vector<uint32_t> rows, rows_of(selection, must_exist));
+    if (selection.filter == nullptr || !can_expire()) return rows;
+    query::Filter on_expiry;
+    on_expiry.must.emplace_back(query::IsEmpty{shard_.collection->ttl_field()->path});
+    GRAPE_TRY(staged_.prepare_reads(shard_, &on_expiry));
+    GRAPE_ASSIGN(const index::field::RowBitset expired,
+                 find_expired_rows(staged_.source(shard_), staged_.time_us(), zone_lag_us()));
+    std::erase_if(rows, [&expired](uint32_t row) { return expired.test(row); });
+    return rows;
 }
 
 Status PointWriter::apply(const request::DeletePoints& operation) {
@@ -398,7 +399,8 @@ OperationRef operation_ref(const request::PointOperation& operation) {
 namespace {
 
 Status check_points(const snapshot::Collection& collection,
-                    const std::vector<request::PointInput>& points, const std::string& path) {
+                    const std::vector<request::PointInput>& points, const std::string& path,
+                    vector::Rounding rounding) {
     snapshot::VectorReader reader;
     for (size_t i = 0; i < points.size(); ++i) {
         uint64_t given = 0;
@@ -413,9 +415,10 @@ Status check_points(const snapshot::Collection& collection,
             }
             given |= uint64_t{1} << *number;
             // Build the path only if there is an error.
-            if (!snapshot::check_input(collection, *number, each.data, reader, "").ok()) {
-                const Status wrong = snapshot::check_input(collection, *number, each.data, reader,
-                                                           vector_path(path, i, each.name));
+            if (!snapshot::check_input(collection, *number, each.data, reader, "", rounding).ok()) {
+                const Status wrong =
+                    snapshot::check_input(collection, *number, each.data, reader,
+                                          vector_path(path, i, each.name), rounding);
                 return snapshot::name_model(wrong, snapshot::model_of(each.data));
             }
         }
@@ -455,9 +458,13 @@ void WrittenBytes::add(const snapshot::Collection& collection, const OperationRe
 }
 
 Status check_operation(const snapshot::Collection& collection, const OperationRef& operation,
-                       const std::string& path) {
+                       const std::string& path, commit::WriteOrigin origin) {
+    if (origin.checks_values()) GRAPE_TRY(check_expiry_values(collection, operation, path));
     const std::vector<request::PointInput>* points = points_of(operation);
-    return points == nullptr ? Status() : check_points(collection, *points, path);
+    if (points == nullptr) return {};
+    return check_points(
+        collection, *points, path,
+        origin.checks_values() ? vector::Rounding::of_write : vector::Rounding::any);
 }
 
 Status apply_operation(commit::StagedCommit& staged, const OperationRef& operation,
@@ -465,11 +472,12 @@ Status apply_operation(commit::StagedCommit& staged, const OperationRef& operati
     GRAPE_ASSIGN(const snapshot::CollectionState* collection,
                  staged.find(collection_of(operation)));
     if (collection->collection.get() != checked) {
-        GRAPE_TRY(check_operation(*collection->collection, operation, path));
+        GRAPE_TRY(check_operation(*collection->collection, operation, path, staged.origin()));
     }
     GRAPE_ASSIGN(commit::StagedShard * shard, staged.shard(*collection));
     const std::vector<request::PointInput>* points = points_of(operation);
     if (points != nullptr) GRAPE_TRY(keep_models(*shard, *points, path));
+    GRAPE_TRY(keep_zone_lag(staged, *shard, operation));
     PointWriter writer(staged, *shard, path);
     return std::visit([&](const auto* each) { return writer.apply(*each); }, operation);
 }

@@ -18,11 +18,11 @@ OperationRef operation_ref(const request::PointOperation& operation);
 // Returns the `path` of an operation for the functions below.
 std::string operation_path(bool batch, size_t index);
 
-// Checks the names, dimensions and values of vectors, which needs no access to stored points. The
-// calling thread does this before it queues the change. `path` is the prefix for field names in
-// error messages: "" or "operations[3].".
+// Checks the names, dimensions and values of vectors, and times of expiry. This needs no access to
+// stored points, so the calling thread does this before it queues the change. `path` is the prefix
+// for field names in error messages: "" or "operations[3].".
 base::Status check_operation(const snapshot::Collection& collection, const OperationRef& operation,
-                             const std::string& path);
+                             const std::string& path, commit::WriteOrigin origin);
 
 // Applies an operation. `checked` is the collection that was passed to check_operation(). If the
 // collection has changed since then, the operation is checked again.

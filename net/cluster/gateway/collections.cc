@@ -20,6 +20,11 @@ using base::Status;
 
 namespace {
 
+request::Request first_command(const Context& context, const request::CreateCollection& create) {
+    return {
+        .body = create, .write = {}, .has_format_6 = context.host.view()->catalogue->format >= 6};
+}
+
 constexpr uint32_t kUsualReplicas = 3;
 
 reply::ReplyBody boolean_reply(bool value) {
@@ -140,7 +145,7 @@ Status add_key(const Context& context, const std::string& name, std::string tag,
     const JsonValue* state = options.find("state");
     add.is_partial = state != nullptr && state->as_string() != "Active";
     GRAPE_ASSIGN(const request::CreateCollection create, creation_like(info, shards.name()));
-    add.seeds.push_back(*host::encode_request({create, {}}));
+    add.seeds.push_back(*host::encode_request(first_command(context, create)));
     for (const reply::CollectionInfo::FieldInfo& each : info.fields) {
         GRAPE_ASSIGN(const payload::JsonPath path, payload::JsonPath::parse(each.path, "field"));
         add.seeds.push_back(*host::encode_request(
@@ -298,7 +303,7 @@ Body create_collection(const Context& context, const request::CreateCollection& 
     GRAPE_ASSIGN(const Scratch scratch, open_scratch());
     GRAPE_TRY(host::run_internal(*scratch, request).status());
     const std::optional<JsonValue>& settings = request.config.qdrant_settings;
-    GRAPE_ASSIGN(const raft::Data seed, encode_for_shard({request, {}}));
+    GRAPE_ASSIGN(const raft::Data seed, encode_for_shard(first_command(context, request)));
     const uint32_t replicas = setting(settings, "replication_factor", defaults.replicas);
     const std::string& staged = context.consistency.staged;
     AddCollection add = {staged.empty() ? request.collection : staged, *seed,
@@ -328,7 +333,7 @@ Body create_collection(const Context& context, const request::CreateCollection& 
 
 Status stage_shard(const Context& context, const request::CreateCollection& request,
                    const Shard& like) {
-    GRAPE_ASSIGN(const raft::Data seed, encode_for_shard({request, {}}));
+    GRAPE_ASSIGN(const raft::Data seed, encode_for_shard(first_command(context, request)));
     GRAPE_TRY(host::check_command(*seed));
     // The shard stays on its nodes if they all work.
     const std::shared_ptr<const View> view = context.host.view();

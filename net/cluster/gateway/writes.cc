@@ -132,6 +132,12 @@ Status send_whole(const Sharded& shards, const request::RequestBody& body,
     if (shards.regions() != nullptr && depends_on_regions(body))
         return write_in_regions(shards, body, sum);
     GRAPE_ASSIGN(const Parts parts, split_body(shards, body));
+    // Each shard checks its own points for a new `ttl_field`.
+    const auto* const update = std::get_if<request::UpdateCollection>(&body);
+    if (update != nullptr && update->ttl_field && parts.size() > 1) {
+        for (const host::ShardReply& each : shards.send(parts, Level::linearizable, true))
+            GRAPE_TRY(each.status);
+    }
     // Otherwise, a wrong vector would fail in one shard only, or after the reply.
     if (parts.size() > 1 || shards.collection().is_strict ||
         shards.context().consistency.write == Level::async)

@@ -246,7 +246,9 @@ Result<raft::Data> ShardData::run(const raft::Entry& entry) {
                .splits = request.splits,
                .room_bytes = request.room_bytes,
                .counts_indexes = request.counts_indexes,
-               .wall_ms = request.wall_ms};
+               .wall_ms = request.wall_ms,
+               .has_format_6 = request.has_format_6,
+               .is_copy = request.is_copy};
     steering_->commit_ms = request.wall_ms != 0 ? request.wall_ms : UINT64_MAX;
     period_ = std::max(period_, request.wall_ms / kPeriodMs);
     Result<reply::Reply> reply = write(*entry.command, request);
@@ -348,34 +350,15 @@ std::optional<Measurement> ShardData::measure_now() const {
                        info->vector_bytes + info->payload_bytes};
 }
 
-// The time is part of the command, so all replicas delete the same points.
+// The ids and their times are part of the command, so all replicas delete the same points.
 raft::Data ShardData::find_expired() {
     const std::shared_ptr<const Open> open = current();
     if (open == nullptr || open->ttl_field.empty()) return nullptr;
-    const Result<payload::JsonPath> key = payload::JsonPath::parse(open->ttl_field, "ttl_field");
-    if (!key.ok()) return nullptr;
-    const auto now_us = static_cast<int64_t>(base::Clock::system().wall_ms()) * 1000;
-    auto filter = std::make_shared<query::Filter>();
-    filter->must.emplace_back(query::FieldCondition{
-        *key, query::DatetimeRange{std::nullopt, std::nullopt, now_us, std::nullopt}});
-    const auto found =
-        run_internal(*open->database, request::CountPoints{open->collection, filter});
-    if (!found.ok() || found->count == 0) return nullptr;
-    constexpr uint64_t kExpiredMax = 50'000;  // limits the memory of the commit
-    if (found->count > kExpiredMax) {
-        request::ScrollPoints scroll;
-        scroll.collection = open->collection;
-        scroll.limit = kExpiredMax;
-        scroll.with_payload = {};
-        scroll.filter = filter;
-        const auto page = run_internal(*open->database, scroll);
-        if (!page.ok()) return nullptr;
-        query::HasId first;
-        for (const reply::ReplyPoint& each : page->points) first.ids.push_back(each.id);
-        std::ranges::sort(first.ids);
-        filter->must.emplace_back(std::move(first));
-    }
-    return encode_request({request::DeletePoints{open->collection, {{}, filter}},
+    constexpr size_t kExpiredMax = 50'000;  // limits the memory of the commit
+    const Result<request::FilterPtr> filter =
+        open->database->find_expired(open->collection, kExpiredMax);
+    if (!filter.ok() || *filter == nullptr) return nullptr;
+    return encode_request({request::DeletePoints{open->collection, {{}, *filter}},
                            {},
                            0,
                            0,

@@ -131,7 +131,9 @@ Status ShardData::repeat(const Half& half, const Half::Change& change) {
             .body = std::move(given.body),
             .write = {.idempotency_key = std::move(given.write.idempotency_key)},
             .is_internal = true,
-            .wall_ms = given.wall_ms};
+            .wall_ms = given.wall_ms,
+            .has_format_6 = given.has_format_6,
+            .is_copy = given.is_copy};
         reply::WriteReply done;
         if (has_points && change.version != 0) {
             GRAPE_ASSIGN(done, database.write_version(own, 0));

@@ -80,8 +80,9 @@ Result<reply::ReplyTo<Body>> KeyCopy::run_in(const std::string& tag, Body body) 
     };
     std::vector<rest::SearchExtra> extras;
     GRAPE_ASSIGN(reply::Reply reply,
-                 rest::run_with_keys({.body = std::move(body), .write = {}, .is_internal = true},
-                                     {request::key_of(tag)}, with_target, execute_.run, extras));
+                 rest::run_with_keys(
+                     {.body = std::move(body), .write = {}, .is_internal = true, .is_copy = true},
+                     {request::key_of(tag)}, with_target, execute_.run, extras));
     return std::get<reply::ReplyTo<Body>>(std::move(reply.body));
 }
 

@@ -4,6 +4,7 @@ import json
 import os
 import random
 import sys
+import time
 from unittest import mock
 
 from cli_support import grape, write
@@ -123,9 +124,11 @@ def a_column_of_texts_becomes_vectors(folder):
     assert grape(folder, "search", "db", "c", "--text", "bread", *EMBEDDER).points()[0]["id"] == 1
 
 
-def a_time_of_expiry_without_a_zone_gets_a_warning(folder):
+def a_local_time_does_not_expire_early(folder):
     grape(folder, "create", "db", "c", "--dim", 1)
     grape(folder, "request", "db", '{"update_collection": {"collection_name": "c", "ttl_field": "until"}}')
-    write(folder, "a.jsonl", json.dumps({"id": 1, "vector": [1], "payload": {"until": "2999-01-01T12:00"}}))
+    in_an_hour = time.strftime("%FT%T", time.gmtime(time.time() - 7 * 3600))
+    write(folder, "a.jsonl", json.dumps({"id": 1, "vector": [1], "payload": {"until": in_an_hour}}))
     with mock.patch.dict(os.environ, TZ="PST8"):
-        grape(folder, "import", "db", "c", "a.jsonl", text="without a zone")
+        grape(folder, "import", "db", "c", "a.jsonl")
+    assert grape(folder, "get", "db", "c", 1).points()

@@ -102,11 +102,12 @@ def test_errors_name_their_place(folder, name, content, text):
     grape(folder, "import", "db", "c", name, "--create", code=4, text=text)
 
 
-def test_changed_ids_and_numbers_give_warnings(folder):
+def test_changed_numbers_give_warnings_and_ids_stay(folder):
     row = '{"id": "0cc175b9c0f1b6a831c399e269772661", "v": [1], "a": 0.30000000000000004, "b": 1234567890.123456789012}'
     warnings = imported(folder, "t.jsonl", row, "--vector-field", "v", "--id-field", "id")[2]
-    assert "with hyphens" in warnings and '"b" has numbers that are rounded' in warnings
-    assert grape(folder, "get", "db", "c", "0cc175b9c0f1b6a831c399e269772661").points()[0]["payload"]["a"] == 0.1 + 0.2
+    assert '"b" has numbers that are rounded' in warnings
+    point = grape(folder, "get", "db", "c", "0cc175b9c0f1b6a831c399e269772661").points()[0]
+    assert (point["id"], point["payload"]["a"]) == ("0cc175b9c0f1b6a831c399e269772661", 0.1 + 0.2)
 
 
 def test_a_matrix_of_pandas_may_be_transposed(folder):

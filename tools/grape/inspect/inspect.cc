@@ -48,7 +48,8 @@ void read_top_file(const std::string& directory, const std::string& name,
         file.add("format", uint64_t{1});
         file.add("database_id", hexadecimal(identity->database_id));
         if (identity->has_feeds) file.add("change_feeds", "yes");
-        if (identity->needs_version_0_4) file.add("needs_version", "0.4");
+        if (identity->needs_version_0_4 || identity->needs_version_0_6)
+            file.add("needs_version", identity->needs_version_0_6 ? "0.6" : "0.4");
         if (identity->has_payload_files) file.add("payload_files", "yes");
         if (identity->is_encrypted) file.add("encrypted", "yes");
     } else if (name == "KEYS") {

@@ -19,16 +19,11 @@ struct Findings {
     // The kinds of the values of each field, in the first payloads.
     std::map<std::string, std::set<std::string>> kinds;
 
-    // The first id that is stored in another spelling, and the first field that is rounded.
-    std::string respelled_id, rounded_field;
+    // The first field that is rounded.
+    std::string rounded_field;
 
     std::vector<std::string> warnings() const {
         std::vector<std::string> out;
-        if (!respelled_id.empty()) {
-            out.push_back(support::cat("ids such as ", respelled_id,
-                                       " are UUIDs, so results have them in lower case and with "
-                                       "hyphens; requests can still use your spelling"));
-        }
         if (!rounded_field.empty()) {
             out.push_back(support::cat("the field ", support::quote(rounded_field),
                                        " has numbers that are rounded to about 16 digits; "

@@ -61,20 +61,6 @@ std::optional<std::string> packed_floats(std::string_view json) {
     return bytes;
 }
 
-// An MD5 hash, for example.
-void note_id(const base::JsonText& id, Findings& findings) {
-    constexpr size_t kUuidDigits = 32;
-    if (id.kind != JsonKind::string || id.text.size() < kUuidDigits + 2 ||
-        !findings.respelled_id.empty())
-        return;
-    std::string digits(id.text.substr(1, id.text.size() - 2));
-    const size_t hyphens = std::erase(digits, '-');
-    const bool is_uuid = digits.size() == kUuidDigits && (hyphens == 0 || hyphens == 4) &&
-                         digits.find_first_not_of("0123456789abcdefABCDEF") == digits.npos;
-    if (is_uuid && (hyphens == 0 || digits != support::lowered(digits)))
-        findings.respelled_id = id.text;
-}
-
 void end_object(std::string& out) {
     if (out.back() == ',') out.pop_back();
     out += '}';
@@ -188,7 +174,6 @@ void PointMaker::append_spelled(const base::JsonParts& object, bool has_id, bool
         ++findings.without_vector;
     for (const auto& [name, value] : object.parts) {
         if (name == "version") continue;
-        if (name == id_field_) note_id(value, findings);
         if (name == "payload") findings.note_kinds(Json(value));
         out += cat(support::quote(name == id_field_ ? "id" : name), ":");
         out += name == "vector" ? named(vector_json(Json(value), true)) : std::string(value.text);
@@ -203,7 +188,6 @@ void PointMaker::append_made(const base::JsonParts& object, bool has_id, std::st
     if (!has_id) {
         const base::JsonText* id = field_of(object, id_field_);
         if (id == nullptr) throw missing_field(id_field_, "is required by --id-field", object);
-        note_id(*id, findings);
         out += cat("\"id\":", id->text, ",");
     }
     std::string vector = "null";

@@ -166,6 +166,17 @@ TEST(PointId, damaged_keys_are_refused) {
     }
 }
 
+TEST(PointId, only_a_spelled_key_has_the_spelling) {
+    const std::string_view text = "{6F9619ff-8b86-D011-b42d-00c04fc964fF}";
+    std::string key;
+    text_id(text).append_spelled_key(key);
+    EXPECT_EQ(PointId::from_spelled_key(key).value().as_written(), text);
+    EXPECT_EQ(key_of(text_id(text)), key_of(text_id(kUuid)));
+    for (const std::string& damaged :
+         {key + "x", key.substr(0, key.size() - 1), key_of(text_id(kUuid)) + '\0'})
+        EXPECT_EQ(PointId::from_spelled_key(damaged).status().code(), base::Code::corrupt);
+}
+
 TEST(PointId, a_string_key_that_is_no_utf8_or_a_uuid_is_damaged) {
     // No valid id has such a key. An id that is a UUID must have only one key, its binary form.
     EXPECT_EQ(PointId::from_key("\x03\xff").status().code(), base::Code::corrupt);

@@ -65,7 +65,7 @@ TEST(ReplyJson, points_have_what_was_asked_for) {
     EXPECT_EQ(result_of(PointsReply{{bare, full, empty}}),
               R"([{"id":18446744073709551615,"version":7},)"
               R"({"id":"a\"b","payload":{"k":[1,0.5,null]},"vector":[0.1,1.0]},)"
-              R"({"id":"6f9619ff-8b86-d011-b42d-00c04fc964ff","payload":{},)"
+              R"({"id":"6F9619FF-8B86-D011-B42D-00C04FC964FF","payload":{},)"
               R"("vector":{}}])");
 }
 

@@ -59,11 +59,8 @@ TEST_F(ExpiryTest, deletes_what_has_passed_and_nothing_else) {
         {R"(["2024-01-01", "2025-01-01"])", false},
         {R"([])", false},
         {"null", false},
-        {"1", false},
-        {"1600000000", false},
-        {R"("yesterday")", false},
-        {R"({"at": "2023-01-01"})", false},
-        {"true", false},
+        {R"("2023-11-14T10:13:20")", true},  // has just passed in the latest zone
+        {R"("2023-11-14T10:13:21")", false},
     };
     std::set<uint64_t> left;
     for (uint64_t id = 0; id < values.size(); ++id) {
@@ -76,8 +73,25 @@ TEST_F(ExpiryTest, deletes_what_has_passed_and_nothing_else) {
     EXPECT_EQ(ids(database), left);
     fake_clock().wall += 24 * 365 * kHourMs;  // 2024-11-13
     optimize(database);
-    for (const uint64_t id : {4u, 5u, 7u}) left.erase(id);
+    for (const uint64_t id : {4u, 5u, 7u, 11u}) left.erase(id);
     EXPECT_EQ(ids(database), left);
+}
+
+TEST_F(ExpiryTest, keeps_copied_points_whose_values_are_no_dates) {
+    TestDatabase database;
+    make(database);
+    request::UpsertPoints upsert;
+    upsert.collection = "c";
+    for (const char* until :
+         {"1", "1600000000", R"("yesterday")", R"({"at": "2023-01-01"})", "true"}) {
+        request::PointInput& point = upsert.points.emplace_back();
+        point.id = payload::PointId::number(upsert.points.size());
+        point.payload = *payload::encode_payload_text(base::cat(R"({"until": )", until, "}"), "");
+    }
+    EXPECT_EQ(database.database().execute({upsert, {}}).status().code(), base::Code::invalid);
+    EXPECT_TRUE(database.database().execute({.body = upsert, .write = {}, .is_copy = true}).ok());
+    optimize(database);
+    EXPECT_EQ(ids(database).size(), upsert.points.size());
 }
 
 // Random times, deletions and reopenings, compared with a map.

@@ -108,7 +108,7 @@ public final class GrapeEmbeddingStore implements EmbeddingStore<TextSegment> {
         List<Map<String, Object>> payloads = new ArrayList<>();
         for (int i = 0; i < vectors.length; i++) {
             Map<String, Object> payload = new LinkedHashMap<>();
-            // The id of a point does not keep the spelling of a UUID.
+            // A point of an old collection lacks the spelling of a UUID.
             payload.put("id", ensureNotBlank(ids.get(i), "id"));
             if (segments != null && segments.get(i) != null) {
                 Segments.write(segments.get(i), payload);
