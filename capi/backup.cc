@@ -2,6 +2,7 @@
 #include "capi/guard.h"
 #include "capi/options.h"
 #include "capi/requests.h"
+#include "storage/crypto/placeholder.h"
 
 namespace grape::capi {
 
@@ -40,6 +41,7 @@ Status back_up(const grape_db* db, const char* path, const grape_backup_options*
     }
     GRAPE_ASSIGN(const std::string absolute, absolute_path(path));
     GRAPE_ASSIGN(const std::string key, read_key(known.key));
+    GRAPE_TRY(storage::crypto::check_new_key(key));
     GRAPE_ASSIGN(const Call call, Call::enter(db));
     shared::Stopper stopper(call.session());
     OperationOf<BackUp> operation(

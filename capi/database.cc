@@ -15,6 +15,7 @@
 #include "core/base/system/machine.h"
 #include "core/base/system/process.h"
 #include "core/base/utf8.h"
+#include "storage/crypto/placeholder.h"
 
 namespace grape::capi {
 namespace {
@@ -60,6 +61,9 @@ Result<engine::OpenOptions> engine_options(const char* path, const grape_open_op
     options.memory_bytes_max = given.memory_bytes_max;
     if (given.group_delay_ms != 0) options.group_delay_ms = given.group_delay_ms;
     GRAPE_ASSIGN(options.key, read_key(given.key));
+    if (options.create_if_missing && !options.path.is_read_only() &&
+        !base::exists(options.path / "KEYS") && !engine::names_archive(options.path.text()))
+        GRAPE_TRY(storage::crypto::check_new_key(options.key));
     if (given.archive != nullptr) {
         if (*given.archive == '\0' || !base::is_utf8(given.archive))
             return Status::make_invalid("archive: must be UTF-8, and not empty");

@@ -5,6 +5,7 @@ storage_sources = files(
   'blobs/blob_cached.cc', 'blobs/blob_file.cc', 'blobs/blob_format.cc', 'blobs/blob_memory.cc',
   'blobs/blob_placements.cc', 'blobs/blob_store.cc', 'blobs/blob_writer.cc', 'blobs/block_cache.cc', 'crypto/key.cc',
   'crypto/keyring.cc', 'crypto/keys_file.cc', 'crypto/libcrypto.cc', 'crypto/master_key.cc', 'crypto/pkcs11.cc',
+  'crypto/placeholder.cc',
   'directory/directory.cc', 'directory/directory_format.cc', 'directory/directory_keys.cc',
   'directory/directory_lock.cc', 'salvage/store_remains.cc', 'stores/disk_reserve.cc', 'stores/leveldb_instance.cc',
   'stores/encrypted_store.cc', 'stores/leveldb_cache.cc', 'stores/leveldb_store.cc', 'stores/memory_store.cc',

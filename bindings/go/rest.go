@@ -6,20 +6,44 @@ import "C"
 import (
 	"context"
 	"io"
+	"net"
 	"net/http"
 	"runtime"
+	"strings"
 	"unsafe"
 )
 
 // bodyBytesMax is the limit of the library.
 const bodyBytesMax = 256 << 20
 
+// isForgedByPage reports whether a script of another web site has sent the request. The server has the
+// same rule in net/server/browsers.cc; ../requests_of_pages.json tests both.
+func isForgedByPage(r *http.Request) bool {
+	// The owner of any other name can point it to this machine after the page has loaded.
+	name, _, _ := strings.Cut(r.Host, ":")
+	isFixed := strings.HasPrefix(name, "[") || name == "localhost" || strings.Trim(name, "0123456789.") == ""
+	if origin := r.Header.Get("Origin"); origin != "" {
+		return !isFixed || !strings.HasSuffix(origin, "://"+r.Host)
+	}
+	// A page sends no Origin when it reads from its own host.
+	local, isTCP := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
+	return isTCP && local.IP.IsLoopback() && !isFixed
+}
+
 // ServeHTTP answers requests of Qdrant's REST API, so that Qdrant's clients can use the database:
 //
 //	http.ListenAndServe("localhost:6333", db)
 //
-// docs/rest.md lists the routes. The handler has no authentication. A request ends with its context.
+// docs/rest.md lists the routes. A request ends with its context.
+//
+// The handler has no authentication, so it answers status 403 if the header Origin names another site, or
+// if a request to a loopback address has a Host other than localhost or an IP address. A handler of yours
+// that authenticates such a request can delete its Origin, and set its Host to "localhost".
 func (db *Database) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if isForgedByPage(r) {
+		http.Error(w, "Forbidden: the handler refuses other web sites and host names", http.StatusForbidden)
+		return
+	}
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, bodyBytesMax))
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)

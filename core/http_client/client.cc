@@ -7,6 +7,7 @@
 #include "core/base/result.h"
 #include "core/base/system/machine.h"
 #include "core/base/system/process.h"
+#include "core/http_client/address.h"
 #include "core/http_client/curl.h"
 
 namespace grape::http_client {
@@ -23,14 +24,6 @@ constexpr int kWaitStepMs = 50;
 // allowed to ignore that signal during its calls.
 constexpr unsigned kFirstWithoutSigpipe = 0x075700;
 constexpr unsigned kFirstWithPrerequest = 0x075000;
-
-// A proxy could read keys, and would pass the request to its own machine.
-bool may_be_local(std::string_view url) {
-    const std::string_view host = url.substr(std::min(url.find('/'), url.size()));
-    return host.starts_with("//localhost") || host.starts_with("//127.") ||
-           host.starts_with("//[::1]") ||
-           host.substr(0, host.find_first_of(":/", 2)).ends_with(".localhost");
-}
 
 // The state of one request, for the callbacks of libcurl.
 struct Transfer {
@@ -102,9 +95,11 @@ int Transfer::set_options() {
     const auto set_number = [&](Option option, uint32_t value) {
         set(option, static_cast<long>(std::min<uint32_t>(value, INT32_MAX)));
     };
-    set(Option::URL, request.url.c_str());
+    const std::string url = with_scheme(request.url);  // libcurl would assume http
+    set(Option::URL, url.c_str());
     set(Option::PROTOCOLS, curl::kHttpAndHttps);
-    if (may_be_local(request.url)) set(Option::NOPROXY, "localhost,127.0.0.1,127.0.0.0/8,::1");
+    // A proxy could read keys, and would pass the request to its own machine.
+    if (is_loopback(url)) set(Option::NOPROXY, "localhost,127.0.0.1,127.0.0.0/8,::1");
     const std::string_view method = request.method;
     if (method != "GET" && method != "POST") set(Option::CUSTOMREQUEST, request.method);
     if (method == "POST" || method == "PUT") {
@@ -115,7 +110,7 @@ int Transfer::set_options() {
     }
     set(Option::HTTPHEADER, headers.data());
     set_number(Option::NOSIGNAL,
-               curl.version >= kFirstWithoutSigpipe || request.url.starts_with("http:") ? 1 : 0);
+               curl.version >= kFirstWithoutSigpipe || url.starts_with("http:") ? 1 : 0);
     set_number(Option::TCP_KEEPALIVE, 1);
     set_number(Option::TIMEOUT_MS, request.timeout_ms);
     set_number(Option::CONNECTTIMEOUT_MS, request.connect_timeout_ms);

@@ -1,1 +1,1 @@
-http_client_sources = files('client.cc', 'curl.cc')
+http_client_sources = files('address.cc', 'client.cc', 'curl.cc')

@@ -11,7 +11,7 @@ host_lib = static_library('grape_host',
   'host/log_store.cc', 'host/memory_shares.cc', 'host/meter.cc', 'host/moment.cc', 'host/shard_codec.cc',
   'host/shard_data.cc', 'host/shard_split.cc', 'host/shards.cc', 'host/transfer.cc', 'host/write_gate.cc',
   'host/half.cc', 'host/locator.cc', 'host/shard_copies.cc', 'host/shard_reads.cc', 'host/zero_vectors.cc',
-  'host/shard_archive.cc',
+  'host/options.cc', 'host/shard_archive.cc',
   dependencies: cluster_dep, kwargs: unit)
 host_dep = declare_dependency(link_with: host_lib, dependencies: cluster_dep)
 

@@ -1,5 +1,7 @@
 #include "net/server/browsers.h"
 
+#include "core/http_client/address.h"
+
 namespace grape::net::server {
 
 namespace {
@@ -11,17 +13,14 @@ bool is_fixed_host(std::string_view host) {
     return name == "localhost" || name.find_first_not_of("0123456789.") == name.npos;
 }
 
-bool is_loopback(std::string_view address) {
-    return address == "localhost" || address == "::1" || address.starts_with("127.");
-}
-
 }  // namespace
 
+// bindings/go/rest.go has the same rule; bindings/requests_of_pages.json tests both.
 bool is_forged_by_page(const http::Head& head, const settings::Settings& settings) {
     const std::string_view origin = head.header("origin"), host = head.header("host");
     if (settings.has_key() || settings.enable_cors) return false;
     // A page sends no `origin` when it reads from its own host.
-    if (origin.empty()) return is_loopback(settings.host) && !is_fixed_host(host);
+    if (origin.empty()) return http_client::is_loopback(settings.host) && !is_fixed_host(host);
     return !is_fixed_host(host) || !origin.ends_with(base::cat("://", host));
 }
 

@@ -27,7 +27,7 @@ constexpr const char* kHelp = R"(usage: grape-server [OPTION...] [DIRECTORY]
 
 Serves the database in DIRECTORY with Qdrant's REST and gRPC APIs, and creates it if necessary.
 
-  --host ADDRESS     listen on this address (default: 127.0.0.1, or 0.0.0.0 if there is a key)
+  --host ADDRESS     listen on this address (default: 127.0.0.1; 0.0.0.0 with a key and TLS)
   --port N           the port for REST (default: 6333)
   --grpc-port N      the port for gRPC (default: 6334)
   --bootstrap LIST   found a cluster with the nodes at these addresses, such as db1,db2,db3:6335
@@ -82,6 +82,8 @@ void apply_option(int letter, const char* value, CommandLine& out) {
     if (letter == 'N') set("cluster.p2p.port=");
     if (letter == 'D') set("storage.storage_path=");
     if (letter == 'S') set("");
+    if (letter == 'C' && (out.config_path != nullptr || *value == '\0'))
+        out.mistake = "--config: expected one file";
     if (letter == 'C') out.config_path = value;
     if (letter == 'p') out.task = Task::print_config;
     if (letter == 'v') out.task = Task::print_version;

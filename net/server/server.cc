@@ -12,6 +12,7 @@
 #include "net/server/cluster/open.h"
 #include "net/server/grpc/calls.h"
 #include "net/server/http/protocols.h"
+#include "net/server/old_secrets.h"
 #include "net/server/otlp.h"
 #include "net/server/rest_call.h"
 #include "net/server/snapshots/scratch.h"
@@ -86,6 +87,7 @@ Status Server::start() {
         GRAPE_ASSIGN(listeners[i], Listener::open(settings.host, port));
     }
     GRAPE_ASSIGN(services_.exporter, make_exporter(settings, services_.log));
+    GRAPE_TRY(mark_real_token(settings));
     GRAPE_ASSIGN(services_.cluster, cluster::open(settings, services_.program, services_.log,
                                                   services_.exporter.get()));
     GRAPE_TRY(open_database());

@@ -9,6 +9,7 @@
 #include "core/base/split.h"
 #include "core/base/system/float_mode.h"
 #include "core/base/utf8.h"
+#include "net/server/old_secrets.h"
 #include "net/server/server.h"
 
 using grape::base::LogLevel;
@@ -81,6 +82,7 @@ grape_status call(grape_server* server, const Work& work) noexcept {
 }  // namespace
 
 Status grape_server::read_sources(const grape_server_options& options) {
+    sources_.is_stored_secret = net::is_stored_secret;
     if (options.config_path != nullptr) sources_.file = options.config_path;
     for (const char* const* each = options.environment; each != nullptr && *each != nullptr; ++each)
         sources_.environment.emplace_back(*each);
@@ -153,8 +155,7 @@ Status grape_server::load_again() {
     // A second read of a pipe would block, or return a configuration without its keys.
     if (std::error_code ignored; std::filesystem::is_fifo(sources_.file, ignored))
         return Status::make_invalid(sources_.file, ": a pipe cannot be read again");
-    GRAPE_ASSIGN(const net::settings::Loaded loaded,
-                 net::settings::load(sources_, &loaded_.settings));
+    GRAPE_ASSIGN(const net::settings::Loaded loaded, net::settings::load(sources_));
     for (const std::string& each : loaded.warnings) log_->write(LogLevel::warning, each);
     return server_->reload(loaded.settings);
 }

@@ -5,6 +5,8 @@ x-node: &node
   image: ${GRAPE_IMAGE:-grape}
   command: [--bootstrap, "db1,db2,db3", /var/lib/grape/node]
   environment:
+    GRAPE__SERVICE__HOST: 0.0.0.0
+    GRAPE__CLUSTER__P2P__HOST: 0.0.0.0
     GRAPE__CLUSTER__TOKEN: ${GRAPE_TOKEN:?the secret of the nodes, with at least 16 characters}
     GRAPE__SERVICE__API_KEY: ${GRAPE_API_KEY:?the key for clients}
   restart: unless-stopped

@@ -7,6 +7,7 @@
 #include "core/base/file.h"
 #include "core/base/split.h"
 #include "core/http_client/client.h"
+#include "storage/crypto/placeholder.h"
 #include "storage/objects/digests.h"
 #include "storage/objects/xml.h"
 
@@ -115,6 +116,18 @@ std::string AwsAccount::endpoint(std::string_view service) const {
     return profile()["endpoint_url"];
 }
 
+bool AwsAccount::names_credentials() const {
+    const auto has = [this](const char* name) {
+        return !variable(name).empty() && !crypto::has_placeholder(variable(name));
+    };
+    if (!given_.access_key.empty()) return true;
+    if (!variable("AWS_ACCESS_KEY_ID").empty())
+        return has("AWS_ACCESS_KEY_ID") && has("AWS_SECRET_ACCESS_KEY");
+    Variables all = profile();
+    return has("AWS_WEB_IDENTITY_TOKEN_FILE") || !all["web_identity_token_file"].empty() ||
+           !all["aws_access_key_id"].empty();
+}
+
 Result<AwsAccount::Found> AwsAccount::assume_role(const std::string& role,
                                                   const std::string& token_file,
                                                   const Stop& stop) const {
@@ -151,6 +164,11 @@ Result<AwsAccount::Found> AwsAccount::assume_role(const std::string& role,
 Result<AwsAccount::Found> AwsAccount::find(const Stop& stop) const {
     if (!given_.access_key.empty()) return Found{given_, UINT64_MAX};
     if (!variable("AWS_ACCESS_KEY_ID").empty()) {
+        if (!names_credentials()) {
+            return Status::make_invalid(
+                "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY: one is empty, or looks like a "
+                "variable that was not expanded");
+        }
         return Found{{variable("AWS_ACCESS_KEY_ID"), variable("AWS_SECRET_ACCESS_KEY"),
                       variable("AWS_SESSION_TOKEN")},
                      UINT64_MAX};

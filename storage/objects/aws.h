@@ -34,6 +34,8 @@ class AwsAccount {
     std::string region() const;
     std::string endpoint(std::string_view service) const;
     std::string variable(std::string_view name) const;
+    // Whether any source has keys or a role. Sends no request.
+    bool names_credentials() const;
 
     // Temporary credentials are renewed in time.
     base::Result<Credentials> credentials(const Stop& stop) GRAPE_EXCLUDES(mutex_);

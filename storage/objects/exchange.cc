@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "core/base/random.h"
+#include "core/http_client/address.h"
 #include "storage/objects/digests.h"
 #include "storage/objects/xml.h"
 
@@ -74,8 +75,7 @@ Exchanger::Exchanger(BucketSettings settings) : settings_(std::move(settings)) {
     address_.pop_back();
     if (settings_.endpoint.empty()) settings_.endpoint = account_->endpoint("S3");
     while (settings_.endpoint.ends_with('/')) settings_.endpoint.pop_back();
-    if (!settings_.endpoint.empty() && settings_.endpoint.find("://") == std::string::npos)
-        settings_.endpoint.insert(0, "http://");
+    settings_.endpoint = http_client::with_scheme(settings_.endpoint);
     if (settings_.region.empty()) settings_.region = account_->region();
     region_ = settings_.region.empty() ? "us-east-1" : settings_.region;
     tls_.authorities = account_->variable("AWS_CA_BUNDLE");

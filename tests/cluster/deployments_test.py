@@ -3,6 +3,7 @@
 import os
 import shutil
 import signal
+import socket
 import subprocess
 
 from cluster_support import TOKEN, Cluster
@@ -70,9 +71,24 @@ def a_process_for_a_cluster_never_begins_a_single_database(folder):
     assert "GRAPE__CLUSTER__TOKEN" in refusal_of(folder, QDRANT_URI=url, **enabled)
     with Server(folder, command=["env", f"QDRANT_URI={url}", program()]) as server:
         server.fill()
-    with Server(folder, "--uri", url, cluster__enabled=True) as server:
-        assert server.count() == 3 and "cluster.enabled: is ignored" in server.log()
+    for options in ([], ["--uri", url]):
+        assert "cluster.enabled: the directory has the database" in refusal_of(folder, *options, **enabled)
     assert "but not join one" in refusal_of(folder, "--bootstrap", url, GRAPE__CLUSTER__TOKEN=TOKEN)
+
+
+def only_a_node_of_an_older_version_takes_a_variable_as_its_token(folder):
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
+    options = [f"--peer-port={port}", "--set=cluster.token=${THE_TOKEN_OF_THE_NODES}"]
+    founding = f"--bootstrap=127.0.0.1:{port}"
+    assert "looks like a variable" in refusal_of(folder, *options, founding)
+    with Server(folder, *options, founding, command=["env", f"THE_TOKEN_OF_THE_NODES={TOKEN}", program()]) as server:
+        server.fill()
+    assert "looks like a variable" in refusal_of(folder, *options)
+    os.remove(f"{folder}/db/.real-token")  # version 0.5 did not write it
+    with Server(folder, *options) as server, socket.socket() as other:
+        assert server.count() == 3 and "anyone can guess it" in server.log()
+        assert other.connect_ex(("127.0.0.2", port)) != 0, "a cluster on loopback listens on all addresses"
 
 
 def snapshots_are_restored_at_the_start(folder):

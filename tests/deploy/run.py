@@ -39,6 +39,7 @@ class RenderedCluster(Cluster):
 
     def launch(self, number, folder, options, settings):
         words, variables = self.container(number)
+        assert variables["GRAPE__SERVICE__HOST"] == "0.0.0.0"
         variables |= {"PATH": f"{os.path.dirname(program())}:{os.environ['PATH']}", "GRAPE__LOGGER__FORMAT": "json",
                       "GRAPE__SERVICE__HOST": self.address(number), "GRAPE__CLUSTER__P2P__HOST": self.address(number)}
         for name, other in self.hosts(number).items():
@@ -92,7 +93,8 @@ def test_helm_starts_a_cluster_that_grows(folder):
 
     def container(number):
         return own["command"] + own["args"], {
-            each["name"]: SECRETS[each["valueFrom"]["secretKeyRef"]["key"]] if "secretKeyRef" in each["valueFrom"]
+            each["name"]: each["value"] if "value" in each
+            else SECRETS[each["valueFrom"]["secretKeyRef"]["key"]] if "secretKeyRef" in each["valueFrom"]
             else f"db-{number - 1}" for each in own["env"]}
 
     def hosts(number):

@@ -153,12 +153,11 @@ def other_web_sites_cannot_use_a_server_without_a_key(folder):
     foreign = {"origin": "https://example.org"}
     with Server(folder) as server:
         server.fill()
-        for headers, status in [(foreign, 403), ({"origin": "null"}, 403),
-                                ({"origin": "http://example.org:1", "host": "example.org:1"}, 403),
-                                ({"origin": f"http://127.0.0.1:{server.port}"}, 200)]:
-            reply = server.send("POST", "/collections/c/points/count", {}, headers)
-            assert reply.status == status and "access-control-allow-origin" not in reply.headers
-        assert server.send("GET", "/collections", None, {"host": "example.org:1"}).status == 403
+        for case in json.loads(pathlib.Path(ROOT, "bindings", "requests_of_pages.json").read_bytes()):
+            headers = {name: case[name] for name in ("host", "origin") if case[name]}
+            for reply in (server.send("POST", "/collections/c/points/count", {}, headers),
+                          server.send("GET", "/collections", None, headers)):
+                assert reply.status == case["status"] and "access-control-allow-origin" not in reply.headers, case
     with Server(folder, service__enable_cors=True) as server:
         for method in ("OPTIONS", "GET"):
             reply = server.send(method, "/collections", None, foreign)

@@ -17,6 +17,7 @@ server_tests = {
   'queries': files('queries_test.py'),
   'reads': files('reads_test.py'),
   'secrets': files('secrets_test.py'),
+  'settings': files('settings_test.py'),
   'starts': files('starts_test.py'),
   'storage': files('storage_test.py'),
   'strict': files('strict_test.py'),

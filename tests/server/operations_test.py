@@ -48,10 +48,12 @@ def later_sources_override_earlier_ones(folder):
     assert run("--print-config", "--config", write(file, printed)) == printed
 
 
-def only_a_server_with_a_key_listens_on_all_addresses(folder):
-    assert 'host: "127.0.0.1"' in run("--print-config", folder)
-    printed = run("--print-config", folder, QDRANT__SERVICE__API_KEY="s3cret")
-    assert printed.count('host: "0.0.0.0"') == 2 and "s3cret" not in printed  # service and cluster.p2p
+def only_a_server_with_a_key_and_tls_listens_on_all_addresses(folder):
+    key, tls = {"QDRANT__SERVICE__API_KEY": "s3cret"}, {"GRAPE__SERVICE__ENABLE_TLS": "true"}
+    for variables in ({}, key, tls):
+        printed = run("--print-config", folder, **variables)
+        assert 'host: "127.0.0.1"' in printed and '"0.0.0.0"' not in printed and "s3cret" not in printed
+    assert 'host: "0.0.0.0"' in run("--print-config", folder, **key, **tls)
 
 
 def a_configuration_from_a_pipe_keeps_its_keys(folder):

@@ -1,7 +1,8 @@
-"""Tests that a variable is never a secret without a warning, and that names cannot forge logs."""
+"""Tests that the name of a variable never becomes a secret, and that names cannot forge logs."""
 
 import json
 import os
+import secrets
 import signal
 import subprocess
 from pathlib import Path
@@ -11,92 +12,74 @@ from operations_test import run, write
 from programs import built
 from server_support import Server, wait_until
 
-KEYS = ("service.api_key", "service.alt_api_key", "service.read_only_api_key")
-PUBLIC = ("--print-config", "--host", "0.0.0.0")
+SECRETS = ("service.api_key", "service.alt_api_key", "service.read_only_api_key", "cluster.token", "embedder.api_key",
+           "storage.encryption_key", "storage.snapshots_config.s3_config.secret_key", "storage.archive")
 UNSAFE = "\x80\x85\x9b\u061c\u200e\u200f\u2028\u2029\u202a\u202e\u2066\u2069"
 
 
-def a_variable_from_any_source_gives_a_warning(folder):
-    for name in (*KEYS, "cluster.token"):
-        value, variable = "${KEY}", name.replace(".", "__").upper()
-        file = write(folder + "/a.yaml", name.replace(".", ":\n  ") + f": {value}\n")
-        for words, environment in [(["--config", file], {}), (["--set", f"{name}={value}"], {}),
-                                   ([], {"QDRANT__" + variable: value})]:
-            text = run(*PUBLIC, *words, KEY="s3cret", **environment)
-            assert f"warning: {name}: looks like a variable" in text and "GRAPE__" + variable in text
-            assert "guessable text is the secret" in text
-        assert "looks like" not in run(*PUBLIC, "--config", file, **{"GRAPE__" + variable: "s3cret"})
-    for host in ("::", "127.example.org", "192.0.2.1"):
-        assert "so it is ignored" in run("--print-config", "--host", host, "--set", "service.api_key=${KEY}",
-                                         "--set", "service.alt_api_key=s3cret")
-    text = run(*PUBLIC, "--set", "service.api_key=${KEY}", "--set", "service.read_only_api_key=s3cret")
-    assert "# api_key: set, not shown" in text
+def grape(*words, **variables):
+    return subprocess.run([built("GRAPE_PROGRAM"), *words], check=False, text=True, capture_output=True,
+                          env=os.environ | variables)
 
 
-def other_variables_give_a_warning(folder):
-    def printed(*settings):
-        return run("--print-config", *(word for each in settings for word in ("--set", each)))
-
-    for name in KEYS:
-        text = printed(name + "=${KEY}")
-        assert f"warning: {name}: looks like" in text and "warning: service.host: is 127.0.0.1" in text
-        assert '\n  host: "127.0.0.1"' in text
-    for settings in (["embedder.api_key=${KEY}", "service.host=0.0.0.0"], ["storage.encryption_key=passphrase:${KEY}"],
-                     ["cluster.token=${KEY}", "cluster.p2p.host=127.0.0.1"],
-                     ["service.api_key=${KEY}", "service.host=::1"],
-                     ["service.api_key=${KEY}", "service.host=0.0.0.0", "service.enable_tls=true",
-                      "service.verify_https_client_certificate=true"]):
-        assert "guessable text is the secret" in printed(*settings)
-    text = printed("service.api_key=s3cret", "service.read_only_api_key=${KEY}")
-    assert "so it is ignored" in text and "# read_only_api_key: not set" in text and "service.host: is" not in text
+def a_variable_without_a_value_is_refused_in_any_source(folder):
+    for name in SECRETS:
+        value, variable = "${NO_KEY}", name.replace(".", "__").upper()
+        file = write(folder + "/a.yaml", f"{name}: {value}\n")
+        for words, environment in [(["--config", file], {}), (["--set", f"{name}={value}"], {"NO_KEY": ""}),
+                                   ([], {"QDRANT__" + variable: value, "NO_KEY": "$OTHER_KEY"})]:
+            text = run("--print-config", *words, code=2, **environment)
+            assert f"{name}: looks like a variable" in text and "GRAPE__" + variable in text
+    run("--print-config", "--config", write(file, "service: {api_key: $NO_KEY}"), GRAPE__SERVICE__API_KEY="s3cret")
 
 
-def a_variable_is_a_key_on_this_machine(folder):
-    with Server(folder, service__api_key="${KEY}") as server:
-        assert "service.api_key: looks like a variable" in server.log()
-        server.process.send_signal(signal.SIGHUP)
-        wait_until(lambda: server.events("reloaded"))
-        for key, status in (("${KEY}", 200), ("other", 401)):
-            assert server.send("GET", "/collections", headers={"api-key": key}).status == status
+def variables_are_refused_but_passwords_are_not(folder):
+    def printed(value, code):
+        return run("--print-config", "--config", write(folder + "/a.yaml", f"service:\n  api_key: {value}\n"), code=code)
+
+    for value in ("$KEY", "$api_key", "$apiKey", "${apiKey}", "a-${KEY:-s3cret}", "$${KEY}", "$(cat my.key)", "a-$(KEY)",
+                  "'`cat my.key`'", "'{{ key }}'", "a{{ key }}", "${{ secrets.KEY }}", "'%KEY%'", "'\"$KEY\"'",
+                  "|\n    $KEY", "!env KEY", "$env:KEY", "<your-api-key>", "'{KEY}'", "a-$API_KEY", "$K8S_KEY_2"):
+        assert "s3cret" not in printed(value, 2), value
+    for value in ("pa$$word", "$2b$12$aBc", "$xK9mQ2", "$a8f3c2d9", "a${9}b", "a${b", "$", "'%'", "'%aB%'", "!!str 123",
+                  "'!a b'", "a$bc", "<xK9mQ2>"):
+        assert "# api_key: set" in printed(value, 0), value
 
 
-def a_reload_adds_no_variable_as_a_key(folder):
-    with Server(folder, "--config", write(folder + "/a.yaml", "service: {api_key: s3cret}")) as server:
-        write(folder + "/a.yaml", "service: {api_key: s3cret, alt_api_key: '${KEY}'}")
-        server.process.send_signal(signal.SIGHUP)
-        wait_until(lambda: server.events("reloaded"))
-        assert "so it is ignored" in server.log()
-        assert server.send("GET", "/collections", headers={"api-key": "${KEY}"}).status == 401
+def a_variable_with_a_value_is_expanded(folder):
+    os.environ.update(KEY=secrets.token_hex(), PASSPHRASE=secrets.token_hex())
+    text = "service: {api_key: $KEY}\nstorage: {encryption_key: 'passphrase:${PASSPHRASE}'}"
+    for _ in range(2):
+        with Server(folder, "--config", write(folder + "/a.yaml", text)) as server:
+            write(folder + "/a.yaml", "service: {api_key: '${NO_KEY}'}")
+            server.process.send_signal(signal.SIGHUP)
+            wait_until(lambda: server.events("not reloaded"))
+            for key, status in (("$KEY", 401), ("${NO_KEY}", 401), (os.environ["KEY"], 200)):
+                assert server.send("GET", "/collections", headers={"api-key": key}).status == status
+    assert grape("verify", folder + "/db", GRAPE_KEY="passphrase:" + os.environ["PASSPHRASE"]).returncode == 0
 
 
-def variables_give_a_warning_but_passwords_do_not(folder):
-    def check(value, warns):
-        file = write(folder + "/a.yaml", f"service:\n  api_key: {value}\n")
-        text = run(*PUBLIC, "--config", file)
-        assert "s3cret" not in text and ("looks like a variable" in text) == warns, value
-
-    for value in ("$KEY", "$api_key", "${apiKey}", "a-${KEY:-s3cret}", "$${KEY}", "$(cat my.key)", "'`cat my.key`'",
-                  "'{{ key }}'", "${{ secrets.KEY }}", "'%KEY%'", "'\"$KEY\"'", "|\n    $KEY", "!env KEY"):
-        check(value, True)
-    for value in ("pa$$word", "$2b$12$aBc", "$xK9mQ2", "a${9}b", "a${b", "$", "'%'", "'%aB%'", "!!str 123", "'!a b'"):
-        check(value, False)
-
-
-def a_reload_with_a_variable_keeps_the_old_key(folder):
-    with Server(folder, "--config", write(folder + "/a.yaml", "service: {api_key: s3cret}")) as server:
-        write(folder + "/a.yaml", "service: {api_key: '${KEY}'}")
-        server.process.send_signal(signal.SIGHUP)
-        wait_until(lambda: "reloaded" in server.log())
-        for key, status in (("${KEY}", 401), ("s3cret", 200)):
-            assert server.send("GET", "/collections", headers={"api-key": key}).status == status
+def the_library_takes_no_variable_as_a_new_passphrase(folder):
+    key, database, real = "passphrase:${KEY}", folder + "/db", "passphrase:pa$$word"
+    assert "looks like a variable" in grape("create", database, "c", "--dim", "2", GRAPE_KEY=key).stderr
+    assert not os.listdir(folder)
+    assert grape("create", database, "c", "--dim", "2", GRAPE_KEY=real).returncode == 0
+    for words in (["change-key", database], ["backup", database, folder + "/copy", "--encrypt"]):
+        assert "looks like a variable" in grape(*words, GRAPE_KEY=real, GRAPE_NEW_KEY=key).stderr
 
 
 def a_database_that_is_encrypted_with_a_variable_still_opens(folder):
+    """Version 0.5 has made the database, with `grape create db c --dim 2`."""
     key = "passphrase:${KEY}"
-    subprocess.run([built("GRAPE_PROGRAM"), "create", folder + "/db", "c", "--dim", "2"], check=True,
-                   env={**os.environ, "GRAPE_KEY": key})
+    subprocess.run(["tar", "-xf", Path(__file__).with_name("variable_as_key.tar.xz"), "-C", folder], check=True)
+    for value in ("", "s3cret"):
+        os.environ["KEY"] = value
+        with Server(folder, storage__encryption_key=key) as server:
+            assert server.count() == 0 and "anyone can guess it" in server.log()
+    assert grape("create", folder + "/db", "d", "--dim", "2", GRAPE_KEY=key).returncode == 0
+    assert grape("change-key", folder + "/db", GRAPE_KEY=key, GRAPE_NEW_KEY="passphrase:s3cret").returncode == 0
     with Server(folder, storage__encryption_key=key) as server:
-        assert server.count() == 0 and "grape change-key" in server.log()
+        assert server.count("d") == 0 and "anyone can guess it" not in server.log()
 
 
 def names_are_escaped_in_logs_and_metrics(folder):

@@ -66,13 +66,6 @@ def a_lack_of_space_is_reported_once_and_passes(folder):
         assert server.log().count("writes fail") == server.log().count("Insufficient storage") == 1
 
 
-def settings_that_version_0_3_has_ignored_give_warnings(folder):
-    with open(path := f"{folder}/a.yaml", "w", encoding="ascii") as file:
-        file.write("{tls: {cert_ttl: 999999999}, storage: {snapshots_config: {snapshots_storage: s3}}}")
-    with Server(folder, "--config", path) as server:
-        assert "the setting is ignored" in server.log() and "stay on the local disk" in server.log()
-
-
 def a_quota_allows_only_deletions(folder):
     with Server(folder) as server:
         server.fill()

@@ -448,7 +448,7 @@ const Command kServe = {
                    .required = false}},
     .options =
         {text_option("host", "ADDRESS",
-                     "address to listen on (default: 127.0.0.1, or 0.0.0.0 if there is a key)"),
+                     "address to listen on (default: 127.0.0.1; 0.0.0.0 with a key and TLS)"),
          number_option("port", "port for REST (default: 6333)"),
          number_option("grpc-port", "port for gRPC (default: 6334)"),
          text_option("bootstrap", "LIST",

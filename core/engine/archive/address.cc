@@ -6,6 +6,7 @@
 
 #include "core/base/datetime.h"
 #include "core/base/split.h"
+#include "core/http_client/address.h"
 #include "core/rest/url.h"
 #include "storage/objects/folder_store.h"
 #include "storage/objects/http_store.h"
@@ -165,8 +166,16 @@ Status read_parameters(std::string_view text, Address::Use use, uint64_t now_ms,
     return {};
 }
 
-Result<std::shared_ptr<storage::objects::ObjectStore>> bucket_store(std::string_view place,
-                                                                    BucketSettings settings) {
+// Libraries for paths turn s3://bucket into s3:/bucket, which may follow the working directory.
+bool is_damaged_url(std::string_view place) {
+    const std::string path = base::cat('/', place);
+    return path.find("://") != path.npos || path.ends_with(':') ||
+           std::ranges::any_of(
+               std::initializer_list<const char*>{"/s3:", "/S3:", "/gs:/", "/https:/"},
+               [&path](const char* each) { return path.find(each) != path.npos; });
+}
+
+Status open_bucket(std::string_view place, BucketSettings settings, Address& out) {
     settings.bucket = base::take_until('/', place);
     if (settings.bucket.find('@') != std::string::npos)
         return Status::make_invalid("credentials belong into the AWS_ variables or files");
@@ -176,7 +185,17 @@ Result<std::shared_ptr<storage::objects::ObjectStore>> bucket_store(std::string_
         if (!part.empty()) settings.prefix += base::cat(part, '/');
     }
     settings.variables = storage::objects::aws_variables();
-    return storage::objects::make_bucket_store(std::move(settings));
+    if (settings.endpoint.empty()) {
+        settings.endpoint =
+            storage::objects::AwsAccount(settings.variables, {}, base::Clock::system())
+                .endpoint("S3");
+    }
+    const std::string url = http_client::with_scheme(settings.endpoint);
+    if (url != settings.endpoint && url.starts_with("http:"))
+        out.warning =
+            base::cat("archive: the endpoint has no scheme, so ", url, " is used, without TLS");
+    GRAPE_ASSIGN(out.store, storage::objects::make_bucket_store(std::move(settings)));
+    return {};
 }
 
 Result<Address> read_address(std::string_view text, Address::Use use, uint64_t now_ms) {
@@ -189,13 +208,13 @@ Result<Address> read_address(std::string_view text, Address::Use use, uint64_t n
     BucketSettings bucket;
     GRAPE_TRY(read_parameters(text, use, now_ms, is_bucket ? &bucket : nullptr, out));
     if (is_bucket) {
-        GRAPE_ASSIGN(out.store, bucket_store(place.substr(kS3Scheme.size()), std::move(bucket)));
+        GRAPE_TRY(open_bucket(place.substr(kS3Scheme.size()), std::move(bucket), out));
     } else if (place.starts_with("http://") || place.starts_with("https://")) {
         if (use == Address::Use::write)
             return Status::make_invalid("a web server can only be read; use s3:// or a folder");
         if (place.find('@') != place.npos) return Status::make_invalid("must not have a user");
         GRAPE_ASSIGN(out.store, storage::objects::make_web_store(std::string(place)));
-    } else if (place.empty() || place.ends_with(':') || place.find("://") != place.npos) {
+    } else if (place.empty() || is_damaged_url(place)) {
         return Status::make_invalid("must be a folder, s3://BUCKET/FOLDER or archive+https://HOST");
     } else {
         GRAPE_ASSIGN(out.folder, absolute_folder(std::string(place)));

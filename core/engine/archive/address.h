@@ -23,7 +23,8 @@ struct Address {
     enum class Use : uint8_t { write, read };
 
     std::shared_ptr<storage::objects::ObjectStore> store;
-    std::string folder;  // absolute; empty unless the store is one
+    std::string folder;   // absolute; empty unless the store is one
+    std::string warning;  // for the log of a writer; usually empty
     // For writing.
     uint64_t interval_ms = 1000;
     uint64_t keep_ms = 0;         // 0: as before

@@ -98,6 +98,7 @@ Result<std::unique_ptr<Archiver>> Archiver::open(snapshot::Services& services,
                                                  std::shared_ptr<const Steering> steering) {
     GRAPE_ASSIGN(Address given,
                  Address::read(address, Address::Use::write, services.clock->wall_ms()));
+    if (!given.warning.empty()) base::log(services.logger, base::LogLevel::warning, given.warning);
     if (!given.folder.empty() && (storage::directory::is_inside(given.folder, services.directory) ||
                                   base::exists(base::Path(given.folder) / "GRAPE")))
         return Status::make_invalid("archive: ", given.folder,

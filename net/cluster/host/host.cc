@@ -177,7 +177,7 @@ class Host::Answerer {
 
 Host::Host(Options options)
     : options_(std::move(options)),
-      network_({options_.host, options_.token, options_.other_token, options_.port,
+      network_({options_.token, options_.other_token, options_.port,
                 [this](const std::string& address) { return Answerer(*this, address); },
                 [this](NodeId from, std::vector<Message> messages) {
                     if (has_failed_) return;
@@ -264,7 +264,7 @@ Status Host::outlive_lost_nodes(StoredNode& stored) {
         const base::MutexLock lock(mutex_);
         remains_ = own;
     }
-    if (network_.port() == 0) GRAPE_TRY(network_.start());
+    if (network_.port() == 0) GRAPE_TRY(network_.start(options_.host));
     GRAPE_ASSIGN(Catalogue next, outlive(network_, options_, own));
     if (next.cluster_id != catalogue.cluster_id) stored.catalogue = std::move(next);
     GRAPE_TRY(log_->become_member(stored.id, stored.catalogue));
@@ -282,11 +282,12 @@ Locator::Hooks Host::locator_hooks() {
 Status Host::start() {
     GRAPE_TRY(open_directory());
     GRAPE_ASSIGN(StoredNode stored, log_->load());
+    options_.host = options_.listening_host(stored.catalogue, stored.id);
     if (stored.id == 0) {
         if (options_.founders.empty() && options_.join.empty())
             return Status::make_invalid(
                 "this node is not in a cluster yet; use --bootstrap or --join");
-        GRAPE_TRY(network_.start());
+        GRAPE_TRY(network_.start(options_.host));
         GRAPE_ASSIGN(stored.catalogue, become_member(network_, options_, log_->key()));
         new_until_ms_ = monotonic_ms() + kNewMs;
         stored.id = stored.catalogue.node_with_key(log_->key());
@@ -309,7 +310,7 @@ Status Host::start() {
     publish_view();
     // A member must not answer before it has its view: a new founder would think that there is no
     // cluster yet.
-    if (network_.port() == 0) GRAPE_TRY(network_.start());
+    if (network_.port() == 0) GRAPE_TRY(network_.start(options_.host));
     const Catalogue& catalogue = *node_->view().catalogue;
     const auto own = catalogue.nodes.find(self);
     const std::string address =

@@ -14,7 +14,7 @@ struct Options {
     std::string token;  // the secret of the cluster
     std::string key;    // encrypts the directory; the same on all nodes. May be empty
     std::string other_token, other_key;  // are accepted too; may be empty
-    std::string host;                    // to listen on
+    std::string host;                    // to listen on; may be empty
     uint16_t port = 0;
     // The addresses of all founders, or that of a member to join. A member uses them only to find
     // nodes that have moved.
@@ -33,6 +33,9 @@ struct Options {
     // Called if the node cannot go on, for example after a failed write. If it returns, the node
     // does nothing more, as if its process had ended.
     std::function<void(const base::Status&)> fail;
+
+    // Returns `host`, or without one a loopback address if all nodes have one, or else 0.0.0.0.
+    std::string listening_host(const Catalogue& catalogue, NodeId self) const;
 };
 
 }  // namespace grape::net::cluster::host

@@ -111,10 +111,10 @@ class Network::Inlet : public std::enable_shared_from_this<Inlet> {
     std::atomic<bool> is_answering_ = false;
 };
 
-Status Network::start() {
+Status Network::start(const std::string& host) {
     GRAPE_TRY(tls_.share_secret(options_.token, options_.other_token));
     GRAPE_ASSIGN(const std::unique_ptr<transport::Listener> listener,
-                 transport::Listener::open(options_.host, options_.port));
+                 transport::Listener::open(host, options_.port));
     transport::detect_dead_peer(listener->descriptor());
     const std::string address = listener->address();
     std::from_chars(address.data() + address.rfind(':') + 1, address.data() + address.size(),

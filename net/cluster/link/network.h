@@ -45,7 +45,7 @@ class Network {
     // Answers the questions of one connection, one at a time. It may block.
     using Answerer = std::function<std::string(std::string_view question)>;
     struct Options {
-        std::string host, token, other_token;
+        std::string token, other_token;
         uint16_t port = 0;
         std::function<Answerer(const std::string& address)> make_answerer;
         std::function<void(NodeId from, std::vector<Message> messages)> receive;  // must not block
@@ -53,7 +53,7 @@ class Network {
 
     explicit Network(Options options) : options_(std::move(options)) {}
     ~Network() { stop(); }
-    base::Status start();
+    base::Status start(const std::string& host);
     void stop();
     uint16_t port() const { return port_; }
 

@@ -41,8 +41,7 @@ std::string_view without_modules(std::string_view log_level) {
     return general;
 }
 
-Status adopt_qdrant_cluster(const std::vector<std::string>& environment, Loaded& out) {
-    Settings& given = out.settings;
+Status adopt_qdrant_cluster(const std::vector<std::string>& environment, Settings& given) {
     if (given.default_replicas == 0) given.default_replicas = given.qdrant_replicas;
     if (given.is_cluster) read_variables(environment, given);
     const std::string own = address_in(given.uri);
@@ -56,15 +55,15 @@ Status adopt_qdrant_cluster(const std::vector<std::string>& environment, Loaded&
     if (!given.bootstrap.empty() || !given.join.empty()) return {};
     const base::Path directory(given.storage_path);
     if (base::exists(directory / "GRAPE") && (own.empty() || given.cluster_token.empty())) {
-        out.warnings.emplace_back(
-            "cluster.enabled: is ignored, because the directory has the database of a single "
-            "server; with --uri and cluster.token, it becomes the first node");
-    } else if (own.empty() && !base::exists(directory / "log/GRAPE")) {
+        return Status::make_invalid(
+            "cluster.enabled: the directory has the database of a single server; add --uri and "
+            "cluster.token to make it the first node, or remove the settings for a cluster");
+    }
+    if (own.empty() && !base::exists(directory / "log/GRAPE")) {
         return Status::make_invalid(
             "cluster.enabled: the first node needs --uri, and the others --bootstrap");
-    } else {
-        given.bootstrap = own;
     }
+    given.bootstrap = own;
     return {};
 }
 

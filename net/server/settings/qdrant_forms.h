@@ -9,6 +9,6 @@ namespace grape::net::server::settings {
 // Returns the general level of a text such as "info,raft=warn". Other texts stay unchanged.
 std::string_view without_modules(std::string_view log_level);
 // Must run after all sources were read.
-base::Status adopt_qdrant_cluster(const std::vector<std::string>& environment, Loaded& out);
+base::Status adopt_qdrant_cluster(const std::vector<std::string>& environment, Settings& given);
 
 }  // namespace grape::net::server::settings

@@ -3,7 +3,9 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,7 +14,7 @@
 
 namespace grape::net::server::settings {
 
-// The table in settings.cc names and explains each member.
+// The table in table.cc names and explains each member.
 struct Settings {
     std::string storage_path, snapshots_path;
     std::string start_snapshots, start_full_snapshot;
@@ -40,7 +42,6 @@ struct Settings {
 
     std::string encryption_key, alternative_encryption_key;
     std::string api_key, alternative_key, read_only_key;
-    std::vector<std::string> tagged_secrets;  // those that had a tag in YAML, such as `!env`
     bool accept_tokens = false;
     bool enable_tls = false, verify_client_certificate = false;
     std::string tls_certificate = "./tls/cert.pem", tls_key = "./tls/key.pem";
@@ -53,7 +54,7 @@ struct Settings {
     bool is_cluster = false;
     std::string uri;
     uint64_t qdrant_replicas = 0;
-    std::string peer_host = "0.0.0.0", peer_address;
+    std::string peer_host, peer_address;
     uint64_t peer_port = 6335;
     uint64_t default_shards = 1, default_replicas = 0;
     uint64_t repair_after_s = 300, transfer_mb_per_s = 100, log_max_kb = 256u << 10;
@@ -87,6 +88,9 @@ struct Sources {
     std::string file;                                               // in YAML; empty: none
     std::vector<std::string> environment;                           // NAME=VALUE
     std::vector<std::pair<std::string, std::string>> command_line;  // key, value
+    // Whether the stored data has the text of a secret, such as `${KEY}`, as the secret itself.
+    std::function<bool(const Settings&, std::string Settings::*secret, bool can_be_expanded)>
+        is_stored_secret;
 };
 
 struct Loaded {
@@ -94,10 +98,12 @@ struct Loaded {
     // Unknown keys in the file and in QDRANT__ variables, which may be meant for Qdrant.
     std::vector<std::string> ignored;
     std::vector<std::string> warnings;
+    std::set<std::string, std::less<>> given;  // the keys to which a source has given a value
+    std::set<std::string, std::less<>> expanded_variables;
 };
 
-// For a reload, `running` has the settings with which the server has started.
-base::Result<Loaded> load(const Sources& sources, const Settings* running = nullptr);
+// Fails if a protection was asked for and would be missing.
+base::Result<Loaded> load(const Sources& sources);
 // Returns the settings as a file that load() can read, with explanations. Keys are left out.
 std::string describe(const Settings& settings);
 

@@ -6,6 +6,7 @@
 #include "core/base/split.h"
 #include "core/base/utf8.h"
 #include "core/rest/url.h"
+#include "net/server/settings/variables.h"
 
 namespace grape::net::server::settings {
 
@@ -36,14 +37,6 @@ base::Result<Pairs> read_pairs(std::string_view text, std::string_view field) {
         out.emplace_back(name, std::move(value));
     }
     return out;
-}
-
-// An empty variable counts as missing.
-std::string_view value_of(const std::vector<std::string>& environment, std::string_view name) {
-    for (std::string_view each : environment) {
-        if (base::take_until('=', each) == name) return each;
-    }
-    return {};
 }
 
 base::Status read_sampler(std::string_view sampler, std::string_view argument, Settings& out) {

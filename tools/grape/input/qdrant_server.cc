@@ -9,6 +9,7 @@
 
 #include "core/base/limits.h"
 #include "core/base/system/command/environment.h"
+#include "core/http_client/address.h"
 #include "tools/grape/support/interrupts.h"
 #include "tools/grape/support/program.h"
 #include "tools/grape/support/text.h"
@@ -99,8 +100,8 @@ std::string collection_path(std::string_view name) {
     return path;
 }
 
-QdrantServer::QdrantServer(const char* argument, std::string url)
-    : argument_(argument), url_(std::move(url)) {
+QdrantServer::QdrantServer(const char* argument, std::string_view url)
+    : argument_(argument), url_(http_client::with_scheme(url)) {
     api_key_ = base::system::command::variable("QDRANT_API_KEY").value_or("");
     while (url_.ends_with('/')) url_.pop_back();
 }
@@ -165,9 +166,14 @@ support::Json QdrantServer::try_once(const std::string& path, const std::string&
 }
 
 support::Failure QdrantServer::failure(const std::string& status, const std::string& path) const {
-    if (status.empty())
+    if (status.empty()) {
+        const char* const advice = url_.starts_with("https:") && !has_answered_
+                                       ? "; a server without TLS needs http:// in its URL"
+                                       : "";
         return {support::Exit::io,
-                support::cat(argument_, ": curl could not read from the server: ", network_error_)};
+                support::cat(argument_, ": curl could not read from the server: ", network_error_,
+                             advice)};
+    }
     const support::Json error = support::Json::or_null(reply_)["status"]["error"];
     const std::string reason = status == "401" || status == "403"
                                    ? "set QDRANT_API_KEY to a key that may read the collections"

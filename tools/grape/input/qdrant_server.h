@@ -21,7 +21,7 @@ class QdrantServer {
   public:
     // `argument` is the source of the URL on the command line; errors begin with it. Takes the key,
     // if there is one, from the variable QDRANT_API_KEY.
-    QdrantServer(const char* argument, std::string url);
+    QdrantServer(const char* argument, std::string_view url);
 
     // Repeats requests after errors that may pass, until the pauses add up to `seconds`. `tell`
     // gets the first error of each request.

@@ -27,6 +27,16 @@ std::string archive_for(const syntax::Arguments& arguments, Access access) {
     return base::system::command::variable("GRAPE_ARCHIVE").value_or("");
 }
 
+// Such a variable would leave a new database without encryption.
+void refuse_other_names_of_key() {
+    for (const char* const name :
+         {"GRAPE_ENCRYPTION_KEY", "GRAPE_PASSPHRASE", "GRAPE__STORAGE__ENCRYPTION_KEY"}) {
+        if (!base::system::command::variable(name)) continue;
+        throw support::Failure(support::Exit::usage,
+                               support::cat(name, ": this command takes its key from GRAPE_KEY"));
+    }
+}
+
 Database open(const syntax::Arguments& arguments, Access access) {
     OpenOptions options;
     options.create_if_missing = access == Access::create;
@@ -34,6 +44,8 @@ Database open(const syntax::Arguments& arguments, Access access) {
     options.shared = true;
     options.read_only = arguments.has("read-only");
     options.key = database_key();
+    if (!options.key && access == Access::create && !is_url(arguments.text("DATABASE")))
+        refuse_other_names_of_key();
     options.archive = archive_for(arguments, access);
     options.durability = durability_of(arguments.text("durability"));
     options.log = [is_json = arguments.has("json")](int32_t, std::string_view message) {

@@ -1,38 +1,16 @@
 #include "tools/grape/support/similar.h"
 
-#include <algorithm>
-#include <numeric>
-
+#include "core/base/spelling/edit_distance.h"
 #include "tools/grape/support/text.h"
 
 namespace grape::cli::support {
-namespace {
-
-// Damerau-Levenshtein distance: counts insertions, deletions, replacements and swaps of neighbours.
-size_t edit_distance(std::string_view a, std::string_view b) {
-    std::vector<std::vector<size_t>> costs(a.size() + 1, std::vector<size_t>(b.size() + 1));
-    std::iota(costs[0].begin(), costs[0].end(), 0);
-    for (size_t i = 1; i <= a.size(); ++i) {
-        costs[i][0] = i;
-        for (size_t j = 1; j <= b.size(); ++j) {
-            const size_t replaced = costs[i - 1][j - 1] + (a[i - 1] == b[j - 1] ? 0 : 1);
-            costs[i][j] = std::min({costs[i - 1][j] + 1, costs[i][j - 1] + 1, replaced});
-            if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1]) {
-                costs[i][j] = std::min(costs[i][j], costs[i - 2][j - 2] + 1);
-            }
-        }
-    }
-    return costs[a.size()][b.size()];
-}
-
-}  // namespace
 
 std::string did_you_mean(std::string_view typed, const std::vector<std::string>& known) {
     std::string best;
     size_t least = typed.size() / 3 + 1;  // a larger distance is not a typo
     for (const std::string& word : known) {
         const bool begins = word.starts_with(typed) || typed.starts_with(word);
-        const size_t distance = begins ? 0 : edit_distance(typed, word);
+        const size_t distance = begins ? 0 : base::spelling::edit_distance(typed, word);
         if (distance >= least) continue;
         least = distance;
         best = word;

@@ -54,6 +54,8 @@ spec:
             - {{ printf "--set=%s=%s" $key (ternary (toString $value) (toJson $value) (kindIs "string" $value)) | quote }}
             {{- end }}
           env:
+            - {name: GRAPE__SERVICE__HOST, value: 0.0.0.0}
+            - {name: GRAPE__CLUSTER__P2P__HOST, value: 0.0.0.0}
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: GRAPE__CLUSTER__TOKEN
