@@ -55,6 +55,19 @@ def test_partitions_keep_their_columns():
     assert "is a directory" in grape("import", "db", "c", "t", *FIELDS, code=4)
 
 
+def test_a_folder_of_tables_brings_no_hidden_files():
+    os.mkdir("t")
+    for i, path in enumerate(["t/a.parquet", "t/secret.parquet", ".hidden.parquet"]):
+        pyarrow.parquet.write_table(pa.Table.from_pylist([{"id": i, "v": [1.0], "n": i}]), path)
+    os.symlink("../.hidden.parquet", "t/link.parquet")
+    for rules, words, wanted in (("secret*\n*.parquet", [], [0]), ("secret*", ["--no-ignore"], [0, 1]),
+                                 ("/a.parquet\n/secret.parquet", [], [0, 1])):
+        with open("t/.gitignore", "w", encoding="utf-8") as file:
+            file.write(rules)
+        payloads, warnings = payloads_of("t", *words)
+        assert [each["n"] for each in payloads] == wanted and "left out: t/link.parquet" in warnings
+
+
 def test_a_workbook_names_the_cells_that_filters_would_miss():
     book = openpyxl.Workbook()
     book.active.append(["Notes", "come first"])

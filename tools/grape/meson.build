@@ -11,7 +11,7 @@ syntax_lib = static_library('grape_syntax', 'syntax/arguments.cc', 'syntax/comma
 readers_lib = static_library('grape_readers',
   'documents/converter.cc', 'documents/inline_markup.cc', 'documents/kind.cc', 'documents/listing.cc',
   'documents/markup.cc', 'documents/passage_writer.cc', 'documents/patterns.cc', 'documents/reader.cc',
-  'documents/splitter.cc',
+  'documents/splitter.cc', 'documents/vacant_folders.cc', 'documents/visibility.cc', 'input/stray_quotes.cc',
   'input/arrow_batch.cc', 'input/column_choice.cc', 'input/json_shapes.cc', 'input/number_rows.cc',
   'input/table_reader.cc', 'input/word_vectors.cc',
   'input/cell_types.cc', 'input/csv_cells.cc', 'input/csv_dialect.cc', 'input/csv_reader.cc', 'input/encoding.cc',

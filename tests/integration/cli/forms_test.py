@@ -138,11 +138,30 @@ def packed_vectors_of_each_length_are_decoded(folder):
             grape(folder, "import", "db", name, bad, *FIELDS, "--create", code=4, text="line 1")
 
 
+def a_stray_quote_that_swallows_rows_stops_the_import(folder):
+    pick = random.Random(SEED)
+    for delimiter in ",;\t|":
+        table = [[str(i), f"[{i}]", f"word {i}", "oak"] for i in range(1, 9)]
+        first, last = sorted(pick.sample(range(8), 2))
+        column = pick.choice([2, 3])
+        table[first][column], table[last][column] = '"hello', 'size 5"'
+        lines = [delimiter.join(row) for row in [["id", "v", "word", "tree"], *table]]
+        name = write(folder, "a.csv", pick.choice(["\n", "\r\n"]).join(lines))
+        grape(folder, "import", "db", "new", name, *FIELDS, "--create", code=4,
+              text=f"line {first + 2}: a cell in quotes contains lines that look like rows")
+        for option, points in (("--no-quotes", 8), ("--multiline", 8 - last + first)):
+            done = grape(folder, "import", "db", "new", name, *FIELDS, option, "--dry-run", "--json")
+            assert done.points()[-1]["points"] == points
+    for cells in (["Dear Bob\n1, 2, 3"], ["colours\nred,green,blue"], ["a\n7,[1],b"] + ["two\nlines"] * 10,
+                  ["a\n7,[1],b", 'size 5"']):
+        table = [["id", "v", "word"], *([i, "[1]", cell] for i, cell in enumerate(cells))]
+        assert [each[1]["word"] for each in imported(folder, "b.csv", as_csv(table))[0]] == cells
+
+
 def no_row_is_taken_for_a_title_or_hidden_in_quotes(folder):
     found = imported(folder, "a.csv", "1,[1],cat\n2,[2],V\n3,[3],dog\n", "--columns", "id,v,word")[0]
     assert [each[0] for each in found] == [1, 2, 3]
     text = 'id\tv\tword\n1\t[1]\t"hello\n2\t[2]\tsize 5"\n'
-    assert "--no-quotes" in imported(folder, "a.tsv", text)[1]
     assert [each[1]["word"] for each in imported(folder, "a.tsv", text, "--no-quotes")[0]] == ['"hello', 'size 5"']
     payloads = write(folder, "p.csv", "product name\nred;big\nblue;small\ngreen;big\n")
     found, warnings = imported(folder, "v.npy", npy_bytes(rows(3, 2), "<f4"), "--payloads", payloads, fields=[])
@@ -248,7 +267,10 @@ def columns_are_kept_or_dropped(folder):
     for name, content in {"a.csv": as_csv(), "a.json": json.dumps(OBJECTS)}.items():
         for words in (["--keep-column", "city"], ["--drop-column", "price"]):
             assert imported(folder, name, content, *words) == (wanted, "")
-    assert "no object has the field 'prize'" in imported(folder, "a.json", content, "--drop-column", "prize")[1]
+    assert "no object has the field 'id_card'" in imported(folder, "a.json", content, "--drop-column", "id_card")[1]
+    for option in ("--keep-column", "--drop-column"):
+        grape(folder, "import", "db", "new", "a.json", *FIELDS, "--create", option, "prize", code=4,
+              text="no object has the field 'prize'; did you mean price?")
     grape(folder, "import", "db", "new", "a.csv", *FIELDS, "--create", "--drop-column", "prize", code=4,
           text="there is no column 'prize'; did you mean price?")
     grape(folder, "import", "db", "c", "a.json", "--drop-column", "payload", code=2, text="need --vector-field")

@@ -249,8 +249,10 @@ def each_durability_is_taken(folder):
 def create_leaves_a_collection_alone_that_is_there(folder):
     make(folder)
     file = write_npy(folder, rows(10, 3))
-    warned = grape(folder, "import", "db", "c", file, "--create", "--distance", "dot").err
-    assert "--distance: dot, but the collection 'c' has euclid" in warned and count(folder) == 10
+    for words in (["--create"], []):
+        grape(folder, "import", "db", "c", file, *words, "--distance", "dot", code=4,
+              text="--distance: dot, but the collection 'c' has euclid")
+    assert count(folder) == 0
     assert "warning" not in grape(folder, "import", "db", "c", file, "--replace", "--distance", "l2").err
     assert "Euclid" in grape(folder, "info", "db", "c").out
 

@@ -95,7 +95,9 @@ def patterns_choose_files_and_only_exclusion_deletes(folder):
     assert "left out: d/b.log;" in done.err and "ignored: d/env, d/node_modules;" in done.err
     assert listed(folder, "d", "--include", "src/", "--include", "*.log") == ["d/b.log", "d/src/e.py"]
     run(folder, "d", "--include", "*.log", text="keep their old passages: d/a.md, d/drafts/c.md, d/src/e.py")
-    run(folder, "d", "--exclude", "d/drafts", text="--exclude matches nothing in d")
+    run(folder, "d", "--exclude", "sketches", text="--exclude matches nothing in d")
+    for pattern in ("d/drafts", "./d/drafts/", "./drafts", f"{folder}/d/drafts/*.md"):
+        assert listed(folder, "d", "--exclude", pattern) == ["d/a.md", "d/src/e.py"]
     assert "db/" not in run(folder, ".", "--dry-run").err
     write(folder, "d/.gitignore", "*.py")
     run(folder, "d", "--exclude", "drafts/", text="lose their passages: d/drafts/c.md, d/src/e.py")
@@ -217,7 +219,7 @@ def the_text_index_gets_a_language(folder):
     assert not os.path.exists(f"{folder}/db")
     assert "--language" not in run(folder, "d", "--language", "english").err + run(folder, "d", "--language", "en").err
     assert [grape(folder, "count", "db", "c", "--where", "text contains ferry").out] == ["1\n"]
-    run(folder, "d", "--language", "german", text="keeps its text index")
+    run(folder, "d", "--language", "german", code=4, text="has no text index of 'text' in this language")
 
 
 def passages_of_version_0_4_count_as_unchanged(folder):

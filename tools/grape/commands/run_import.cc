@@ -223,6 +223,7 @@ support::Exit run_import(const syntax::Arguments& arguments, support::Output& ou
     if (imports_documents(arguments)) return run_import_documents(arguments, out);
     transfer::FileList files(arguments);
     Warnings warnings(out);
+    warnings.add(files.warnings());
     warnings.add(files.source().warnings());
     if (arguments.has("dry-run")) {
         try_reading(arguments, files, warnings, out);
@@ -230,11 +231,10 @@ support::Exit run_import(const syntax::Arguments& arguments, support::Output& ou
     }
     const bool create = arguments.has("create");
     std::optional<support::Interrupts> interrupts(std::in_place);
-    const transfer::NewCollection wanted =
-        create ? files.source().new_collection(arguments) : transfer::NewCollection();
+    std::optional<transfer::NewCollection> wanted;
+    if (create) wanted = files.source().new_collection(arguments);
     Session session(arguments, create ? requests::Access::create : requests::Access::write);
-    if (create) transfer::create_missing(wanted, session);
-    transfer::check_options(arguments, files.source().distance(), session, out);
+    transfer::prepare_collection(arguments, wanted, files.source().distance(), session);
     transfer::choose_ids(arguments, session, files.source());
     const bool shown = !out.json() && !arguments.has("quiet");
     Import import(arguments, session, warnings, shown);

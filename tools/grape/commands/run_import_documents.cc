@@ -2,6 +2,7 @@
 // has a hash of its file and the embedder, so unchanged files are not read again.
 //
 // Invariants: a file loses its passages only if it is deleted, ignored, excluded or read again.
+// Without --allow-empty, a vacant folder (vacant_folders.h) keeps its passages.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -11,6 +12,7 @@
 #include "tools/grape/commands/run.h"
 #include "tools/grape/documents/listing.h"
 #include "tools/grape/documents/passage_writer.h"
+#include "tools/grape/documents/vacant_folders.h"
 #include "tools/grape/input/file_format.h"
 #include "tools/grape/support/embedder.h"
 #include "tools/grape/support/program.h"
@@ -25,7 +27,7 @@ using support::cat;
 using support::quote;
 
 constexpr uint64_t kDocumentMbDefault = 20, kDocumentMbMax = 200;
-constexpr const char* kOnlyForDocuments[] = {"include", "exclude", "no-ignore", "encoding",
+constexpr const char* kOnlyForDocuments[] = {"include", "exclude", "allow-empty", "encoding",
                                              "max-size"};
 
 // A folder, or some files in it that the user has named.
@@ -76,6 +78,20 @@ bool covers(const std::set<std::string>& paths, std::string path) {
     return true;
 }
 
+// Patterns begin within the folder. But a shell completes them to paths such as docs/drafts or
+// ./drafts, and those files must not be imported either.
+documents::Patterns excluded_in(const std::string& folder, const syntax::Arguments& arguments) {
+    documents::Patterns out;
+    for (const std::string& each : arguments.list("exclude")) {
+        out.add(each);
+        for (const std::string& start :
+             {folder, "./" + folder, transfer::absolute_folder(folder), std::string(".")}) {
+            if (each.starts_with(start + '/')) out.add(each.substr(start.size()));
+        }
+    }
+    return out;
+}
+
 class DocumentImport {
   public:
     DocumentImport(const syntax::Arguments& arguments, support::Output& out)
@@ -85,7 +101,6 @@ class DocumentImport {
                    arguments.number("max-size", 1, kDocumentMbMax).value_or(kDocumentMbDefault)}),
           progress_("import", 0, is_shown()) {
         for (const std::string& each : arguments.list("include")) selection_.included.add(each);
-        for (const std::string& each : arguments.list("exclude")) selection_.excluded.add(each);
         selection_.database = arguments.text("DATABASE");
         selection_.ignores = !arguments.has("no-ignore");
     }
@@ -95,24 +110,27 @@ class DocumentImport {
     // Finds the changed and the deleted files. Without a session, all files count as new.
     void plan(DocumentSource source, requests::Session* session) {
         progress_.update(0, 0);
+        documents::Selection selection = selection_;
+        selection.excluded = excluded_in(source.folder, arguments_);
         if (session != nullptr && is_name_taken(source.folder, *session)) {
             source.folder = transfer::absolute_folder(source.folder);
             out_.hint(cat("another folder has this name in the collection, so this one is ",
                           source.folder));
         }
         documents::Listing listing;
-        if (source.names.empty()) listing = documents::list_documents(source.folder, selection_);
+        if (source.names.empty()) listing = documents::list_documents(source.folder, selection);
         for (const std::string& name : source.names)
             listing.documents.push_back(cat(source.folder, '/', name));
         StoredFiles stored;
         if (session != nullptr) stored = read_stored(source, listing.documents, *session);
         for (const std::string& path : listing.documents) {
-            const auto old = stored.extract(path);
+            const auto old = stored.find(path);
             if (seen_.insert(path).second)
-                plan_file(source, path, old.empty() ? nullptr : &old.mapped());
+                plan_file(source, path, old == stored.end() ? nullptr : &old->second);
         }
+        if (!source.names.empty()) return;
         plan_missing(source.folder, listing, stored);
-        if (source.names.empty()) name_left_out(source.folder, listing);
+        name_left_out(source.folder, listing);
     }
 
     void name_left_out(const std::string& folder, const documents::Listing& listing) {
@@ -122,6 +140,10 @@ class DocumentImport {
         if (!listing.others.empty()) {
             warn(cat("files of unknown kinds are left out: ", some_paths(listing.others),
                      "; --include reads them as text"));
+        }
+        if (!listing.hidden_links.empty()) {
+            warn(cat("links to hidden files are left out: ", some_paths(listing.hidden_links),
+                     "; name them to import them"));
         }
         if (!listing.ignored.empty() && is_shown())
             note(cat("ignored: ", some_paths(listing.ignored), "; --no-ignore imports them"));
@@ -176,7 +198,7 @@ class DocumentImport {
         report(writer.points());
     }
 
-    // Throws the first error of a file that the user has named.
+    // Throws the first error of a file or folder that the user has named.
     void check_named_files() const {
         if (named_failure_) throw support::Failure(*named_failure_);
     }
@@ -252,6 +274,7 @@ class DocumentImport {
             ++unchanged_;
             return;
         }
+        if (stored == nullptr) new_hashes_.insert(change.file.document.hash);
         // A single file stays part of the folder with which it was imported.
         change.file.folder = stored != nullptr ? stored->folder : source.folder;
         change.file.origin = transfer::absolute_folder(change.file.folder);
@@ -266,6 +289,7 @@ class DocumentImport {
             unwanted(listing.ignored.begin(), listing.ignored.end());
         unread.insert(listing.unselected.begin(), listing.unselected.end());
         unwanted.insert(listing.excluded.begin(), listing.excluded.end());
+        unwanted.insert(listing.hidden_links.begin(), listing.hidden_links.end());
         for (const documents::Listing::Problem& problem : listing.unreadable) {
             unreadable.insert(problem.path);
             const auto inside = stored.lower_bound(problem.path + '/');
@@ -274,15 +298,25 @@ class DocumentImport {
                 (inside != stored.end() && inside->first.starts_with(problem.path + '/'));
             skip({support::Exit::io, problem.message}, {{}, is_stored, false});
         }
-        std::vector<std::string> kept, dropped;
+        using Fate = documents::VacantFolders::Fate;
+        documents::VacantFolders folders(listing);
+        std::vector<std::string> kept, dropped, lost;
         for (const auto& [path, file] : stored) {
-            if (covers(unreadable, path) || seen_.contains(path)) continue;
-            const bool is_left_out = covers(unread, path) || covers(unwanted, path);
-            if (is_left_out && file.folder != folder) continue;  // another import has chosen it
-            if (covers(unread, path)) {
-                kept.push_back(path);
-                continue;
+            if (covers(unreadable, path) || seen_.contains(path)) {
+                folders.add(path, Fate::stays);
+            } else if (covers(unread, path) || covers(unwanted, path)) {
+                if (file.folder != folder) continue;  // another import has chosen it
+                const bool stays = covers(unread, path);
+                (stays ? kept : lost).push_back(path);
+                folders.add(path, stays ? Fate::stays : Fate::left_out);
+            } else {
+                lost.push_back(path);
+                if (!new_hashes_.contains(file.hash)) folders.add(path, Fate::gone);
             }
+        }
+        const std::set<std::string> vacant = skip_vacant(folder, folders);
+        for (const std::string& path : lost) {
+            if (covers(vacant, path)) continue;
             if (covers(unwanted, path)) dropped.push_back(path);
             deleted_.insert(path);
         }
@@ -290,6 +324,22 @@ class DocumentImport {
             warn(cat("files that are not selected keep their old passages: ", some_paths(kept)));
         if (!dropped.empty())
             warn(cat("ignored and excluded files lose their passages: ", some_paths(dropped)));
+    }
+
+    // Returns the folders that keep their passages although their documents are gone.
+    std::set<std::string> skip_vacant(const std::string& root,
+                                      const documents::VacantFolders& folders) {
+        std::set<std::string> paths;
+        if (arguments_.has("allow-empty")) return paths;
+        for (const auto& [path, lost_files] : folders.find()) {
+            paths.insert(path);
+            skip({support::Exit::invalid,
+                  cat(path, ": all imported files (", support::grouped(lost_files),
+                      ") are gone or left out; if no drive is missing, --allow-empty deletes ",
+                      "their passages")},
+                 {{}, true, path == root});
+        }
+        return paths;
     }
 
     bool read(Change& change) {
@@ -348,27 +398,27 @@ class DocumentImport {
     std::vector<Change> changes_;
     std::set<std::string> seen_, deleted_;  // files
     std::set<std::string> moved_;           // folders
+    std::set<std::string> new_hashes_;      // show that a file has only moved
     std::vector<std::string> warnings_;
     std::optional<support::Failure> named_failure_;
     uint64_t changed_ = 0, unchanged_ = 0, skipped_ = 0;
 };
 
-void prepare(const syntax::Arguments& arguments, requests::Session& session,
-             const support::Output& out) {
+void prepare(const syntax::Arguments& arguments, requests::Session& session) {
+    std::optional<transfer::NewCollection> wanted;
     if (arguments.has("create") && !session.has_collection(arguments.text("COLLECTION"))) {
         const size_t dim = support::embed_passages(arguments.text("embedder"), {"a"}).size();
-        transfer::NewCollection wanted =
-            transfer::collection_for({{arguments.text("using"), {dim}}}, arguments, "");
-        wanted.indexes.emplace_back("file", "\"keyword\"");
-        transfer::create_missing(wanted, session);
+        wanted = transfer::collection_for({{arguments.text("using"), {dim}}}, arguments, "");
+        wanted->indexes.emplace_back("file", "\"keyword\"");
     }
-    transfer::check_options(arguments, "", session, out);
+    transfer::prepare_collection(arguments, wanted, "", session);
 }
 
 void check_document_options(const syntax::Arguments& arguments) {
-    for (const char* name : {"payloads", "first-id", "append", "replace", "id-field",
-                             "vector-field", "text-field", "delimiter", "no-quotes", "columns",
-                             "type", "skip", "limit", "format", "keep-column", "drop-column"}) {
+    for (const char* name :
+         {"payloads", "first-id", "append", "replace", "id-field", "vector-field", "text-field",
+          "delimiter", "no-quotes", "multiline", "columns", "type", "skip", "limit", "format",
+          "keep-column", "drop-column"}) {
         if (arguments.has(name))
             throw arguments.wrong(cat("--", name, ": not allowed with documents"));
     }
@@ -406,7 +456,7 @@ support::Exit run_import_documents(const syntax::Arguments& arguments, support::
     } else {
         requests::Session session(arguments, arguments.has("create") ? requests::Access::create
                                                                      : requests::Access::write);
-        prepare(arguments, session, out);
+        prepare(arguments, session);
         for (const DocumentSource& source : sources) import.plan(source, &session);
         import.write(session);
         out.finish();

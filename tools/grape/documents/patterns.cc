@@ -122,18 +122,31 @@ void Patterns::add(std::string_view lines) {
     }
 }
 
-std::optional<bool> Patterns::match(std::string_view path, bool is_folder) const {
+bool Patterns::Pattern::matches(const std::vector<std::string>& path, bool is_folder) const {
+    const auto is_star = [&](size_t at) { return names[at] == "**"; };
+    const auto step = [&](size_t at, size_t item) -> size_t {
+        return match_name(names[at], path[item]) ? 1 : 0;
+    };
+    return (is_folder || !needs_folder) &&
+           match_with_stars(names.size(), path.size(), is_star, step);
+}
+
+// Tries two names that no pattern spells out.
+bool Patterns::Pattern::leaves_out_all(const Spared& files) const {
+    const auto matches_name = [&](const char* name) {
+        return matches(support::split(files.folder + name + files.ending, '/'), false);
+    };
+    return !is_negated && matches_name("\1") && matches_name("\2\2");
+}
+
+std::optional<bool> Patterns::match(std::string_view path, bool is_folder,
+                                    const std::optional<Spared>& spared) const {
     if (patterns_.empty()) return std::nullopt;
     const std::vector<std::string> names = support::split(path, '/');
     for (size_t i = patterns_.size(); i-- > 0;) {
-        if (patterns_[i].needs_folder && !is_folder) continue;
-        const std::vector<std::string>& globs = patterns_[i].names;
-        const auto is_star = [&](size_t at) { return globs[at] == "**"; };
-        const auto step = [&](size_t at, size_t item) -> size_t {
-            return match_name(globs[at], names[item]) ? 1 : 0;
-        };
-        if (match_with_stars(globs.size(), names.size(), is_star, step))
-            return !patterns_[i].is_negated;
+        const Pattern& pattern = patterns_[i];
+        if (pattern.matches(names, is_folder) && !(spared && pattern.leaves_out_all(*spared)))
+            return !pattern.is_negated;
     }
     return std::nullopt;
 }

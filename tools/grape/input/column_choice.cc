@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "tools/grape/input/json_reader.h"
 #include "tools/grape/support/json.h"
 #include "tools/grape/support/similar.h"
 
@@ -42,6 +43,36 @@ std::string without_path(const support::Json& value, std::string_view path,
 
 bool may_be_nested(const std::string& field) {
     return field.find_first_of(".[") != field.npos;
+}
+
+const char* option_of(const ReadOptions& options) {
+    return options.kept.empty() ? "--drop-column" : "--keep-column";
+}
+
+// A field may be missing from all objects of a JSON file. But a misspelt name would import a field
+// that was to be dropped, or drop one that was to be kept.
+void check_spelling(const std::string& path, const ReadOptions& options) {
+    constexpr size_t kNamesMax = 10000;
+    const std::vector<std::string>& chosen = options.kept.empty() ? options.dropped : options.kept;
+    std::set<std::string> unseen(chosen.begin(), chosen.end()), others;
+    JsonReader reader(path, options);
+    for (std::string_view text; !unseen.empty() && reader.next(text);) {
+        for (const auto& part : reader.object(text).parts) {
+            unseen.erase(part.name);
+            if (others.size() < kNamesMax && std::ranges::count(chosen, part.name) == 0)
+                others.insert(part.name);
+        }
+    }
+    for (const std::string& name : unseen) {
+        std::vector<std::string> known(others.begin(), others.end());
+        // `id_card` is no misspelling of `id`.
+        std::erase_if(known,
+                      [&](const std::string& each) { return each.size() + 2 < name.size(); });
+        const std::string advice = support::did_you_mean(name, known);
+        if (!advice.empty())
+            throw reader.file().wrong(option_of(options), ": no object has the field '", name, "'",
+                                      advice);
+    }
 }
 
 class ColumnChoice final : public ObjectReader {
@@ -100,7 +131,7 @@ class ColumnChoice final : public ObjectReader {
     Defaults defaults() const override { return defaults_; }
 
   private:
-    const char* option() const { return options_.kept.empty() ? "--drop-column" : "--keep-column"; }
+    const char* option() const { return option_of(options_); }
 
     // Makes a nested vector a field whose name is its path. Below a null or an empty array, it is
     // null.
@@ -139,6 +170,7 @@ std::unique_ptr<ObjectReader> with_chosen_columns(std::unique_ptr<ObjectReader> 
                                                   const ReadOptions& options, bool is_table) {
     if (options.kept.empty() && options.dropped.empty() && !may_be_nested(options.vector_field))
         return all;
+    if (!is_table && all->file().can_reopen()) check_spelling(all->file().path(), options);
     return std::make_unique<ColumnChoice>(std::move(all), options, is_table);
 }
 

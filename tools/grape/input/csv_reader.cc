@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "tools/grape/input/stray_quotes.h"
 #include "tools/grape/support/json.h"
 #include "tools/grape/support/similar.h"
 #include "tools/grape/support/text.h"
@@ -129,12 +130,8 @@ void CsvReader::find_types(const ReadOptions& options) {
     const uint64_t header_line = line_number();
     const char delimiter = cells_.dialect().delimiter;
     uint64_t empty_rows = 0;
-    bool counts_from[2] = {true, true}, has_hidden_rows = false;
-    // Many files with tabs have no quoting, so a text can begin with a quote that a later row ends.
-    const auto hides_rows = [delimiter](const CsvCells::Cell& cell) {
-        return delimiter == '\t' && cell.quoted && cell.text.find('\t') != std::string::npos &&
-               cell.text.find_first_of("\r\n") != std::string::npos;
-    };
+    bool counts_from[2] = {true, true};
+    StrayQuotes strays;
     while (read_row()) {
         if (is_row_empty()) {
             ++empty_rows;
@@ -143,11 +140,7 @@ void CsvReader::find_types(const ReadOptions& options) {
         for (const uint64_t first : {0U, 1U})
             counts_from[first] = counts_from[first] && cells_.row()[0].text == cat(rows_ + first);
         ++rows_;
-        if (!has_hidden_rows && std::ranges::any_of(cells_.row(), hides_rows)) {
-            has_hidden_rows = true;
-            warn("line ", line_number(), ": a cell in quotes goes on in the next line; ",
-                 "if these lines are separate rows, use --no-quotes");
-        }
+        if (!options.trusts_quotes) strays.add(cells_);
         for (size_t i = 0; i < columns_.size(); ++i) {
             if (!columns_[i].type) columns_[i].guess.add(cells_.row()[i].text, line_number());
             if (columns_[i].type == CellType::id)
@@ -156,6 +149,12 @@ void CsvReader::find_types(const ReadOptions& options) {
     }
     keeps_empty_rows_ = options.rows == rows_ + empty_rows;
     if (keeps_empty_rows_) rows_ += empty_rows;
+    // No row was swallowed if there is one for each vector.
+    if (const std::optional<uint64_t> line = strays.line(); line && options.rows != rows_) {
+        throw file().wrong("line ", *line,
+                           ": a cell in quotes contains lines that look like rows; ",
+                           "use --no-quotes if they are rows, or --multiline if they are its text");
+    }
     settle_unnamed(counts_from[0] || counts_from[1], header_line);
     for (Column& column : columns_) {
         if (column.has_text_id && !column.real_id.empty()) {

@@ -71,6 +71,7 @@ struct ReadOptions {
     std::optional<char> delimiter;     // missing: it is detected
     std::vector<std::string> columns;  // of CSV without a header
     bool has_quotes = true;
+    bool trusts_quotes = false;  // also around lines that look like rows
     CellTypes types;
     std::string id_field, vector_field, text_field;
     std::vector<std::string> kept, dropped;  // columns; at most one list is not empty

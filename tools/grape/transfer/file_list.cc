@@ -4,6 +4,7 @@
 #include <cerrno>
 
 #include "core/base/system/command/owned_handle.h"
+#include "tools/grape/documents/visibility.h"
 #include "tools/grape/input/word_vectors.h"
 
 namespace grape::cli::transfer {
@@ -20,39 +21,73 @@ input::FileFormat format_of(const std::string& path, const syntax::Arguments& ar
     return input::file_format(path, arguments.text("format"));
 }
 
-// Returns false if the folder has other files. Programs begin the names of their notes with _ or a
-// dot. Delta Lake and Hudi also keep files of earlier versions, which only their logs tell apart.
-bool add_parquet_files(const std::string& folder, size_t depth, std::vector<std::string>& out) {
-    constexpr size_t kDepthMax = 16;
-    std::vector<std::string> names;
-    if (const int error = base::system::list({base::system::kNoHandle, folder.c_str()}, names))
-        throw support::system_failure("cannot read", folder, error);
-    std::ranges::sort(names);
-    for (const std::string& name : names) {
-        if (name == "_delta_log" || name == ".hoodie") return false;
-        const bool is_partition = name.find('=') != name.npos;
-        if (name.starts_with('.') || (name.starts_with('_') && !is_partition)) continue;
-        const std::string path = support::cat(folder, folder.ends_with('/') ? "" : "/", name);
-        if (is_folder(path)) {
-            if (!is_partition || depth == kDepthMax || !add_parquet_files(path, depth + 1, out))
-                return false;
-        } else if (name.ends_with(".parquet") || name.ends_with(".pq")) {
-            out.push_back(path);
-        } else {
-            return false;
-        }
+// The files of a folder that is one table.
+class ParquetFolder {
+  public:
+    // Large files are usually kept out of Git, so a rule such as *.parquet does not apply.
+    ParquetFolder(const std::string& folder, bool ignores)
+        : visibility_(folder, {.ignores = ignores, .spared_ending = ".parquet"}) {
+        if (!add(folder, visibility_.root(), 0)) files = left_out = {};
     }
-    return true;
-}
+
+    std::vector<std::string> files;  // none if the folder has other files too
+    std::vector<std::string> left_out;
+
+  private:
+    // Returns false if the folder has other files. Programs begin the names of their notes with _
+    // or a dot. Delta Lake and Hudi also keep files of earlier versions, which only their logs tell
+    // apart.
+    bool add(const std::string& folder, const documents::Visibility::Place& place, size_t depth) {
+        constexpr size_t kDepthMax = 16;
+        std::vector<std::string> names;
+        if (const int error = base::system::list({base::system::kNoHandle, folder.c_str()}, names))
+            throw support::system_failure("cannot read", folder, error);
+        std::ranges::sort(names);
+        for (const std::string& name : names) {
+            if (name == "_delta_log" || name == ".hoodie") return false;
+            const bool is_partition = name.find('=') != name.npos;
+            if (name.starts_with('.') || (name.starts_with('_') && !is_partition)) continue;
+            const std::string path = support::cat(folder, folder.ends_with('/') ? "" : "/", name);
+            const bool is_subfolder = is_folder(path);
+            if (is_subfolder ? !is_partition || depth == kDepthMax
+                             : !name.ends_with(".parquet") && !name.ends_with(".pq"))
+                return false;
+            const documents::Visibility::Entry entry = visibility_.judge(place, name);
+            if (entry.verdict != documents::Visibility::Verdict::visible) {
+                left_out.push_back(path);
+            } else if (!is_subfolder) {
+                files.push_back(path);
+            } else if (!add(path, entry.place, depth + 1)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    documents::Visibility visibility_;
+};
 
 // Replaces a folder of Parquet files by these files.
-std::vector<std::string> input_paths(const syntax::Arguments& arguments) {
+std::vector<std::string> input_paths(const syntax::Arguments& arguments,
+                                     std::vector<std::string>& warnings) {
     std::vector<std::string> out;
     for (const std::string& path : arguments.list("FILE")) {
-        std::vector<std::string> files;
-        if (path == "-" || !is_folder(path) || !add_parquet_files(path, 0, files) || files.empty())
-            files = {path};
-        out.insert(out.end(), files.begin(), files.end());
+        if (path == "-" || !is_folder(path)) {
+            out.push_back(path);
+            continue;
+        }
+        std::optional<ParquetFolder> folder(std::in_place, path, !arguments.has("no-ignore"));
+        // Tools such as DVC write a rule for each file of a table.
+        if (folder->files.empty() && !folder->left_out.empty()) folder.emplace(path, false);
+        if (!folder->left_out.empty()) {
+            const std::string text =
+                support::cat("ignored files and links to hidden ones are left out: ",
+                             support::join(folder->left_out, ", "), "; name them to import them");
+            if (folder->files.empty()) throw support::Failure(support::Exit::invalid, text);
+            warnings.push_back(text);
+        }
+        if (folder->files.empty()) out.push_back(path);
+        out.insert(out.end(), folder->files.begin(), folder->files.end());
     }
     return out;
 }
@@ -73,7 +108,7 @@ bool is_other_database(const std::string& path) {
 
 FileList::FileList(const syntax::Arguments& arguments)
     : arguments_(arguments),
-      paths_(input_paths(arguments)),
+      paths_(input_paths(arguments, warnings_)),
       rows_{arguments.number("skip").value_or(0), arguments.number("limit").value_or(UINT64_MAX)} {
     if (paths_.size() > 1 && arguments.has("payloads"))
         throw arguments.wrong("--payloads: only for one FILE");

@@ -13,6 +13,8 @@ class FileList {
     explicit FileList(const syntax::Arguments& arguments);
 
     PointSource& source() { return *source_; }
+    // Names the files that are left out of folders.
+    const std::vector<std::string>& warnings() const { return warnings_; }
     // Opens the next file, after `points` were read from this one. Returns false if there is none.
     bool advance(uint64_t points);
 
@@ -20,6 +22,7 @@ class FileList {
     void open_next();
 
     const syntax::Arguments& arguments_;
+    std::vector<std::string> warnings_;
     const std::vector<std::string> paths_;
     size_t opened_ = 0;
     Rows rows_;

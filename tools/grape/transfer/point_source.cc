@@ -50,7 +50,9 @@ input::ReadOptions read_options(const syntax::Arguments& arguments, input::FileF
     options.text_field = arguments.text("text-field");
     options.kept = arguments.list("keep-column");
     options.dropped = arguments.list("drop-column");
+    arguments.has_one_of({"no-quotes", "multiline"});
     options.has_quotes = !arguments.has("no-quotes");
+    options.trusts_quotes = arguments.has("multiline");
     options.collection = arguments.text("COLLECTION");
     if (arguments.has("text-field") && format == input::FileFormat::csv)
         options.types[arguments.text("text-field")] = input::CellType::text;

@@ -35,14 +35,49 @@ std::string wanted_language_settings(const syntax::Arguments& arguments) {
         session.request(requests::request_text("get_collection", "c"))["payload_schema"]["text"]);
 }
 
-void warn_of_other_language(const syntax::Arguments& arguments, requests::Session& session,
-                            const support::Output& out) {
+// `creates_indexes`: a missing text index is about to be created.
+void check_index_language(const syntax::Arguments& arguments, const Json& info,
+                          bool creates_indexes) {
     if (!arguments.has("language")) return;
     const std::string field = requests::path_of_key(arguments.text_or("text-field", "text"));
-    const Json index = session.on_collection("get_collection")["payload_schema"][field];
+    const Json index = info["payload_schema"][field];
+    if (creates_indexes && !index.is(base::JsonKind::object)) return;
     if (language_settings(index) == wanted_language_settings(arguments)) return;
-    out.hint(cat("warning: --language: the collection '", arguments.text("COLLECTION"),
-                 "' keeps its text index; `grape create-index --language` changes it"));
+    throw support::Failure(
+        support::Exit::invalid,
+        cat("--language: the collection '", arguments.text("COLLECTION"),
+            "' has no text index of '", field, "' in this language; leave the option out, or run ",
+            "`grape create-index --language` first"));
+}
+
+void check_vectors(const syntax::Arguments& arguments, const std::string& distance,
+                   const Json& vectors) {
+    std::vector<std::pair<std::string, Json>> named = vectors.members();
+    if (vectors["size"].number() != 0) named = {{"", vectors}};
+    std::string wanted = arguments.text_or("distance", distance);
+    if (wanted == "l2") wanted = "euclid";
+    const std::string embedder = arguments.text("embedder"),
+                      collection = arguments.text("COLLECTION");
+    for (const auto& [name, params] : named) {
+        if (arguments.has("using") && name != arguments.text("using")) continue;
+        const std::string own = support::lowered(params["distance"].text());
+        if (own != wanted && !wanted.empty()) {
+            const bool is_given = arguments.has("distance");
+            throw support::Failure(
+                support::Exit::invalid,
+                cat(is_given ? "--distance: " : "the source has the distance ", wanted,
+                    ", but the collection '", collection, "' has ", own,
+                    "; import into a new one, or ",
+                    is_given ? "leave the option out" : "use --distance " + own));
+        }
+        const Json model = params["model"];
+        if (support::is_local_model(embedder) && model.is(base::JsonKind::string) &&
+            model.text() != embedder) {
+            throw support::Failure(support::Exit::invalid,
+                                   cat("--embedder: ", embedder, ", but the collection '",
+                                       collection, "' has the model ", model.text()));
+        }
+    }
 }
 
 }  // namespace
@@ -53,50 +88,22 @@ void check_language(const syntax::Arguments& arguments) {
     wanted_language_settings(arguments);
 }
 
-void create_missing(const NewCollection& wanted, requests::Session& session) {
-    const bool exists = session.on_collection("collection_exists")["exists"].boolean();
+void prepare_collection(const syntax::Arguments& arguments,
+                        const std::optional<NewCollection>& wanted, const std::string& distance,
+                        requests::Session& session) {
     // An existing collection must have the same vectors as an exported one.
-    if (!exists || wanted.exported)
-        session.on_collection("create_collection", cat(wanted.members, ",\"if_not_exists\":true"));
-    std::vector<std::string> known;
+    if (wanted && (wanted->exported || !session.has_collection(arguments.text("COLLECTION"))))
+        session.on_collection("create_collection", cat(wanted->members, ",\"if_not_exists\":true"));
     const Json info = session.on_collection("get_collection");
+    check_vectors(arguments, distance, info["config"]["params"]["vectors"]);
+    check_index_language(arguments, info, wanted.has_value());
+    if (!wanted) return;
+    std::vector<std::string> known;
     for (const auto& [field, index] : info["payload_schema"].members()) known.push_back(field);
-    for (const auto& [field, settings] : wanted.indexes) {
+    for (const auto& [field, settings] : wanted->indexes) {
         if (std::ranges::count(known, field) != 0) continue;
         session.on_collection("create_field_index", cat("\"field_name\":", support::quote(field),
                                                         ",\"field_schema\":", settings));
-    }
-}
-
-void check_options(const syntax::Arguments& arguments, const std::string& distance,
-                   requests::Session& session, const support::Output& out) {
-    warn_of_other_language(arguments, session, out);
-    const Json vectors = session.on_collection("get_collection")["config"]["params"]["vectors"];
-    std::vector<std::pair<std::string, Json>> named = vectors.members();
-    if (vectors["size"].number() != 0) named = {{"", vectors}};
-    std::string wanted = arguments.text_or("distance", distance);
-    if (wanted == "l2") wanted = "euclid";
-    const std::string embedder = arguments.text("embedder"),
-                      collection = arguments.text("COLLECTION");
-    for (const auto& [name, params] : named) {
-        if (arguments.has("using") && name != arguments.text("using")) continue;
-        const std::string own = support::lowered(params["distance"].text());
-        if (own != wanted && arguments.has("distance")) {
-            out.hint(cat("warning: --distance: ", wanted, ", but the collection '", collection,
-                         "' has ", own, " and keeps it"));
-        } else if (own != wanted && !wanted.empty()) {
-            throw support::Failure(
-                support::Exit::invalid,
-                cat("the source has the distance ", wanted, ", but the collection '", collection,
-                    "' has ", own, "; import into a new one, or use --distance ", own));
-        }
-        const Json model = params["model"];
-        if (support::is_local_model(embedder) && model.is(base::JsonKind::string) &&
-            model.text() != embedder) {
-            throw support::Failure(support::Exit::invalid,
-                                   cat("--embedder: ", embedder, ", but the collection '",
-                                       collection, "' has the model ", model.text()));
-        }
     }
 }
 
