@@ -6,6 +6,7 @@
 
 #include "core/base/json.h"
 #include "core/base/limits.h"
+#include "core/request/decode/json_limits.h"
 #include "core/rest/errors.h"
 #include "core/rest/operation.h"
 #include "core/rest/parameters.h"
@@ -16,6 +17,7 @@ using base::JsonKind;
 using base::JsonValue;
 using base::Result;
 using base::Status;
+using request::decode::JsonSubject;
 
 namespace {
 
@@ -24,7 +26,7 @@ Result<JsonValue> read_body(std::string_view text, const Route& route) {
     // The routes that Qdrant has require a body, even if all its members are optional.
     const bool is_own = route.operation == "get_changes" || route.operation == "erase_deleted";
     if (text.empty() && is_own) return JsonValue::make_object();
-    GRAPE_ASSIGN(JsonValue body, base::parse_json(text));
+    GRAPE_ASSIGN(JsonValue body, parse_request_json(text, JsonSubject::message));
     if (body.is(JsonKind::object)) return body;
     return Status::make_invalid("expected an object, got ", body.kind_name());
 }

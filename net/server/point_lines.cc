@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/split.h"
+#include "core/request/decode/json_limits.h"
 #include "core/rest/errors.h"
 #include "core/rest/operation.h"
 #include "core/rest/parameters.h"
@@ -37,7 +38,8 @@ std::optional<rest::HttpReply> PointLines::upsert_batch(std::string_view& lines)
         const std::string_view line = base::take_until('\n', lines);
         ++number;
         if (line.find_first_not_of(" \t\r") == line.npos) continue;
-        base::Result<JsonValue> point = base::parse_json(line);
+        base::Result<JsonValue> point =
+            parse_request_json(line, request::decode::JsonSubject::message);
         if (!point.ok())
             return rest::decoding_error(point.status().with_context(base::cat("line ", number)));
         points.items().push_back(std::move(point).value());

@@ -46,6 +46,7 @@ unit_tests = {
     'core/request/decode/decode_filter_test.cc', 'core/request/decode/decode_formula_test.cc',
     'core/request/decode/decode_points_test.cc', 'core/request/decode/decode_queries_test.cc',
     'core/request/decode/decode_query_kinds_test.cc', 'core/request/decode/decode_vectors_test.cc',
+    'core/request/decode/json_limits_test.cc',
     'core/request/decode/request_flat_test.cc', 'core/request/decode/request_json_test.cc',
     'core/request/decode/requests_page_test.cc', 'core/reply/reply_flat_test.cc', 'core/reply/reply_json_test.cc',
     'core/rest/errors_test.cc', 'core/rest/routes_test.cc', 'core/rest/settings_test.cc', 'core/rest/url_test.cc',

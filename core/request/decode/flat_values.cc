@@ -112,10 +112,10 @@ Status take_text(Context& context, std::string_view text, const FieldPath& at) {
     return take_bytes(context, text.size(), at);
 }
 
-Result<base::JsonValue> read_tree(const FlatField& value, const Place& place, bool is_filter) {
+Result<base::JsonValue> read_tree(const FlatField& value, const Place& place, JsonSubject subject) {
     GRAPE_TRY(check_count(value.text().size(), limits::json_request_bytes_max, place.at));
     GRAPE_TRY(take_text(place.context, value.text(), place.at));
-    auto tree = is_filter ? parse_filter(value.text()) : base::parse_json(value.text());
+    auto tree = subject == JsonSubject::filter ? parse_filter(value.text()) : parse_request_json(value.text(), subject);
     return tree.ok() ? std::move(tree) : tree.status().within(place.at.text());
 }
 
@@ -243,7 +243,7 @@ Status read(const FlatField& value, const Place& place, Query& out) {
         }
         case fb::Query::JsonQuery: {
             const FlatField text(*value.table(), 0);
-            GRAPE_ASSIGN(const base::JsonValue tree, read_tree(text, place));
+            GRAPE_ASSIGN(const base::JsonValue tree, read_tree(text, place, JsonSubject::vector));
             return read(tree, place, out);
         }
         default:
@@ -269,7 +269,7 @@ Status read(const FlatField& value, const Place& place, FilterPtr& out, as::Filt
         // A cluster sends a copy for each use.
         return take_text(context, value.text(), place.at);
     }
-    GRAPE_ASSIGN(const base::JsonValue tree, read_tree(value, place, true));
+    GRAPE_ASSIGN(const base::JsonValue tree, read_tree(value, place, JsonSubject::filter));
     const uint64_t points_left = context.points_left;
     GRAPE_TRY(from_tree(tree, place, out, tag));
     // The ids in a blob count for each use.

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "core/request/decode/flat_message.h"
+#include "core/request/decode/json_limits.h"
 #include "core/request/decode/text_values.h"
 #include "core/request/messages.h"
 
@@ -49,7 +50,7 @@ base::Status take_text(Context& context, std::string_view text, const FieldPath&
 base::Status check_aligned(const flatbuffers::Vector<uint64_t>& list, const FieldPath& at);
 // Parses a text that must be JSON.
 base::Result<base::JsonValue> read_tree(const FlatField& value, const Place& place,
-                                        bool is_filter = false);
+                                        JsonSubject subject);
 
 base::Status read(const FlatField& value, const Place& place, FilterPtr& out, as::Filter);
 template <typename Value, typename Tag>
@@ -63,8 +64,10 @@ template <typename Value, typename Tag>
 requires std::is_base_of_v<as::TreeTag, Tag> base::Status read(const FlatField& value,
                                                                const Place& place, Value& out,
                                                                Tag tag) {
-    GRAPE_ASSIGN(const base::JsonValue tree,
-                 read_tree(value, place, std::is_same_v<Value, FilterPtr>));
+    constexpr JsonSubject kSubject = std::is_same_v<Value, FilterPtr>  ? JsonSubject::filter
+                                     : std::is_same_v<Tag, as::Object> ? JsonSubject::payload
+                                                                       : JsonSubject::other;
+    GRAPE_ASSIGN(const base::JsonValue tree, read_tree(value, place, kSubject));
     return from_tree(tree, place, out, tag);
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/request/decode/json_checks.h"
+#include "core/request/decode/json_limits.h"
 #include "core/request/decode/json_values.h"
 #include "core/request/validate.h"
 #include "core/where/expression.h"
@@ -34,7 +35,8 @@ class FilterReader {
         if (value.is(JsonKind::string)) {
             const Result<where::Filter> translated = where::translate(value.as_string());
             if (!translated.ok()) return translated.status().within(at.text());
-            GRAPE_ASSIGN(const JsonValue tree, base::parse_json(translated->json));
+            GRAPE_ASSIGN(const JsonValue tree,
+                         parse_request_json(translated->json, JsonSubject::filter));
             return filter(tree, at);
         }
         GRAPE_TRY(check_depth(budget_, at.text()));
@@ -196,7 +198,7 @@ Result<FilterPtr> read_filter(const JsonValue& value, const FieldPath& at, Conte
 }
 
 Result<JsonValue> parse_filter(std::string_view text) {
-    Result<JsonValue> value = base::parse_json(text);
+    Result<JsonValue> value = parse_request_json(text, JsonSubject::filter);
     const size_t first = text.find_first_not_of(" \t\r\n");
     if (value.ok() || first == text.npos || text[first] == '{') return value;
     return JsonValue::of_string(std::string(text));

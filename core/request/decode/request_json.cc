@@ -2,6 +2,7 @@
 
 #include "core/base/limits.h"
 #include "core/request/decode/field_rules.h"
+#include "core/request/decode/json_limits.h"
 #include "core/request/decode/json_message.h"
 #include "core/request/decode/message_fields.h"
 #include "core/request/json_object.h"
@@ -158,7 +159,7 @@ Status read_layout(const JsonValue& operation, RequestBody& body) {
 Result<Request> decode_request_json(std::string_view json, std::span<const RequestBlob> blobs,
                                     base::MemoryHold* memory) {
     GRAPE_TRY(check_count(json.size(), limits::json_request_bytes_max, "bytes of the request"));
-    GRAPE_ASSIGN(const JsonValue root, base::parse_json(json));
+    GRAPE_ASSIGN(const JsonValue root, parse_request_json(json, JsonSubject::request));
     return decode_request(root, blobs, UnknownMembers::refused, memory);
 }
 
