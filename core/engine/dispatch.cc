@@ -207,12 +207,10 @@ Result<reply::ReplyBody> DatabaseImpl::dispatch(const request::Request& request,
     if (request.transaction != 0) return transact(request, stop);
     const auto run = [&]<typename Body>(const Body& body) -> Result<reply::ReplyBody> {
         constexpr Kind kKind = request::kKindOf<Body>;
-        constexpr bool kIsBatch = std::is_same_v<Body, request::BatchUpdate>;
         if constexpr (is_read(kKind)) {
             return read_current(request, stop);
         } else if constexpr (kKind == Kind::points) {
-            return wrap(write_points(point_operations(request.body), kIsBatch, request.write, stop,
-                                     request.wall_ms));
+            return wrap(write_points(request, stop));
         } else if constexpr (kKind == Kind::maintenance) {
             GRAPE_TRY(maintain(body, stop));
             return reply::ReplyBody(reply::WriteReply{
@@ -225,7 +223,7 @@ Result<reply::ReplyBody> DatabaseImpl::dispatch(const request::Request& request,
             static_assert(kIsOneOf<Body, request::CreateCollection, request::UpdateCollection,
                                    request::DeleteCollection, request::RenameCollection,
                                    request::UpdateAliases>);
-            return wrap(write_catalogue(request.body, request.write, stop));
+            return wrap(write_catalogue(request, stop));
         } else {
             static_assert(kIsOneOf<Body, request::BeginTransaction, request::CommitTransaction,
                                    request::RollbackTransaction, request::SetSavepoint,

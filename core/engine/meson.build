@@ -16,7 +16,7 @@ engine_write_sources = files(
   'commit/change_feed.cc', 'commit/change_hash.cc', 'commit/commit_group.cc', 'commit/commit_queue.cc',
   'commit/garbage.cc', 'commit/idempotency.cc', 'commit/log_uses.cc', 'commit/segment_records.cc',
   'commit/staged_commit.cc', 'commit/staged_payloads.cc', 'commit/sync_timer.cc', 'snapshot/cache_loan.cc',
-  'snapshot/collection.cc', 'snapshot/field_segments.cc', 'snapshot/file_table.cc',
+  'snapshot/collection.cc', 'snapshot/expired_rows.cc', 'snapshot/field_segments.cc', 'snapshot/file_table.cc',
   'snapshot/key_overlay.cc', 'snapshot/lazy_shard.cc', 'snapshot/payload_index.cc', 'snapshot/result_cache.cc',
   'snapshot/row_file.cc', 'snapshot/row_set_cache.cc', 'snapshot/row_table.cc', 'snapshot/services.cc',
   'snapshot/shard_snapshot.cc', 'snapshot/shard_state.cc', 'snapshot/snapshot.cc', 'snapshot/staged_fields.cc',
@@ -24,9 +24,9 @@ engine_write_sources = files(
   'snapshot/payload_state.cc', 'snapshot/row_hints.cc',
   'strict/machine_usage.cc', 'strict/rate_limits.cc', 'strict/strict_mode.cc', 'transaction/conflict_ring.cc',
   'transaction/read_set.cc', 'transaction/transaction.cc', 'transaction/transaction_check.cc',
-  'transaction/transaction_points.cc', 'transaction/transaction_table.cc', 'write/keep_models.cc',
-  'write/payload_copies.cc', 'write/vector_records.cc', 'write/write_collections.cc', 'write/write_fields.cc',
-  'write/write_points.cc', 'write/write_vectors.cc',
+  'transaction/transaction_points.cc', 'transaction/transaction_table.cc', 'write/expiry_values.cc',
+  'write/keep_models.cc', 'write/payload_copies.cc', 'write/setting_difference.cc', 'write/vector_records.cc',
+  'write/write_collections.cc', 'write/write_fields.cc', 'write/write_points.cc', 'write/write_vectors.cc',
 )
 engine_upkeep_sources = files(
   'backup/backup.cc', 'backup/shard_copy.cc', 'maintenance/automatic_fields.cc', 'maintenance/background.cc',

@@ -360,7 +360,6 @@ Status DatabaseImpl::cover_index(const std::string& collection, index::StopToken
     return is_covered ? Status() : background_->cover_fields(collection, stop);
 }
 
-// Must not wait for background work, because the background thread calls it.
 Result<request::FilterPtr> DatabaseImpl::find_expired(const std::string& collection,
                                                       size_t points_max) {
     const RunningCalls::Call call(calls_, CallKind::other);
@@ -371,6 +370,7 @@ Result<request::FilterPtr> DatabaseImpl::find_expired(const std::string& collect
     return filters.empty() ? nullptr : filters.front();
 }
 
+// Must not wait for background work, because the background thread calls it.
 Status DatabaseImpl::delete_expired(const request::DeletePoints& points,
                                     const std::string& ttl_field) {
     commit::Change change;

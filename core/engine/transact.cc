@@ -48,7 +48,8 @@ Result<reply::ReplyBody> DatabaseImpl::transact(const request::Request& request,
         };
         GRAPE_TRY(check_negations(request, read_own));
         const bool batch = std::holds_alternative<request::BatchUpdate>(request.body);
-        GRAPE_TRY(transaction->write(point_operations(request.body), batch, stop));
+        GRAPE_TRY(
+            transaction->write(point_operations(request.body), batch, origin_of(request), stop));
         reply::WriteReply reply;
         reply.pending = true;
         return reply::ReplyBody(reply);

@@ -116,7 +116,6 @@ bool has_spare_descriptors(int) {
 
 void lower_thread_priority() {}
 
-// JavaScript writes its dates with a zone.
 // The zone of the browser is not known here, so this is the latest zone on Earth.
 int local_time_lag_minutes() {
     return 12 * 60;

@@ -213,7 +213,12 @@ Place place_of(host::Host& host, const Consistency& consistency) {
     return [&host, consistency](request::RequestBody body) {
         constexpr uint64_t kTimeoutS = 120;
         Consistency own = consistency;
-        return execute(host, {}, {std::move(body), {}, 0, kTimeoutS, 0, true}, own);
+        const request::Request copy = {.body = std::move(body),
+                                       .write = {},
+                                       .timeout_s = kTimeoutS,
+                                       .is_internal = true,
+                                       .is_copy = true};
+        return execute(host, {}, copy, own);
     };
 }
 

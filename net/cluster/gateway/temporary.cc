@@ -69,7 +69,8 @@ Place Temporary::place() const {
         return database->execute({.body = std::move(body),
                                   .write = {},
                                   .is_internal = true,
-                                  .ignores_memory_limit = true});
+                                  .ignores_memory_limit = true,
+                                  .is_copy = true});
     };
 }
 

@@ -37,6 +37,8 @@ template <>
 inline constexpr size_t grape::net::cluster::kSizeInFormat5<grape::query::MatchExcept> = 1;
 template <>
 inline constexpr size_t grape::net::cluster::kSizeInFormat5<grape::query::MatchText> = 3;
+template <>
+inline constexpr size_t grape::net::cluster::kSizeInFormat5<grape::request::Request> = 14;
 
 template <>
 struct grape::net::cluster::Form<float> {
@@ -108,11 +110,12 @@ template <>
 struct grape::net::cluster::Form<grape::payload::PointId> {
     static void write(Writer& out, const payload::PointId& id) {
         std::string key;
-        id.append_key(key);
+        out.has_format_5 ? id.append_key(key) : id.append_spelled_key(key);
         out.put(key);
     }
     static void read(Reader& in, payload::PointId& id) {
-        const base::Result<payload::PointId> read = payload::PointId::from_key(in.take_text());
+        const base::Result<payload::PointId> read =
+            payload::PointId::from_spelled_key(in.take_text());
         read.ok() ? static_cast<void>(id = *read) : in.bytes.fail();
     }
 };

@@ -26,7 +26,7 @@ struct ShardReply {
 // begins with it.
 inline constexpr char kCheckMark = '\0';
 
-// In the format 5, filters compare times and words as version 0.5 does.
+// In the format 5, the request has the effect that it has in version 0.5.
 raft::Data encode_request(const request::Request& request, uint64_t format = kFormat);
 base::Result<request::Request> decode_request(std::string_view bytes);
 // Must succeed before a write is appended to a log: an entry that the replicas cannot store or
