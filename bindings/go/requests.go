@@ -141,7 +141,7 @@ type CreateCollection struct {
 	VectorIndex VectorIndex
 	// Memory for the results of recent searches, which are reused until a point changes.
 	ResultCacheBytes *uint64
-	// Succeed if the collection exists with the same vectors.
+	// Succeed if the collection exists with the same vectors and rules.
 	IfNotExists bool
 	WriteOptions
 }

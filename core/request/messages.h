@@ -88,7 +88,7 @@ struct CreateCollection {
     // the name of the new collection
     std::string collection;
     CollectionConfig config;
-    // succeed if the collection exists with the same vectors
+    // succeed if the collection exists with the same vectors and rules
     bool if_not_exists = false;
 };
 

@@ -6,7 +6,7 @@ database. Then the copy is opened twice, each time in a new process, and then a 
 answer must be correct or an error. A table shows how often the damage was harmless or detected.
 
 A killed database whose store log has lost its last frames may open as it was a few commits earlier
-(docs/known-issues.md).
+(docs/reliability-reference.md).
 """
 
 import collections

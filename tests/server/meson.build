@@ -13,6 +13,7 @@ server_tests = {
   'neighbours': files('neighbours_test.py'),
   'openapi': files('openapi_test.py'),
   'operations': files('operations_test.py'),
+  'permissions': files('permissions_test.py'),
   'provider': files('provider_test.py'),
   'queries': files('queries_test.py'),
   'reads': files('reads_test.py'),
@@ -24,6 +25,7 @@ server_tests = {
   'traces': files('traces_test.py'),
   'transfer': files('transfer_test.py'),
   'url_rights': files('url_rights_test.py'),
+  'write_filters': files('write_filters_test.py'),
 }
 if libraft.found()
   server_tests += {'conditions': files('conditions_test.py'), 'node_provider': files('node_provider_test.py')}

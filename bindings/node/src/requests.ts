@@ -119,7 +119,7 @@ export interface CreateCollection {
    * Memory for the results of recent searches, which are reused until a point changes. Default: none.
    */
   result_cache_bytes?: number;
-  /** Succeed if the collection exists with the same vectors. Default: `false`. */
+  /** Succeed if the collection exists with the same vectors and rules. Default: `false`. */
   if_not_exists?: boolean;
 }
 

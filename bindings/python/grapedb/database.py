@@ -138,8 +138,8 @@ class Database:
                 partitions, which are slower but far smaller and quicker to build.
             result_cache_bytes: Keeps the results of recent searches in this much memory, until the
                 collection changes.
-            if_not_exists: If a collection with this name and the same vectors exists, return it
-                instead of raising ExistsError.
+            if_not_exists: If a collection with this name, the same vectors and the same rules,
+                such as `ttl_field`, exists, return it instead of raising ExistsError.
         """
         if model is not None and dim is None and vectors is None:
             dim = self._connection.call(self._connection.dim_of, model)

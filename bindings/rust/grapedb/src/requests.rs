@@ -375,7 +375,7 @@ impl<T> Call<'_, CreateCollection, T> {
         self
     }
 
-    /// Succeed if the collection exists with the same vectors. Default: `false`.
+    /// Succeed if the collection exists with the same vectors and rules. Default: `false`.
     pub fn if_not_exists(mut self, value: bool) -> Self {
         self.request.if_not_exists = Some(value);
         self

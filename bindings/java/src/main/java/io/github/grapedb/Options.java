@@ -239,7 +239,8 @@ public final class Options {
             return this;
         }
 
-        /** Succeed if the collection exists with the same vectors. Default: {@code false}. */
+        /** Succeed if the collection exists with the same vectors and rules. Default: {@code
+         *  false}. */
         public CreateCollection ifNotExists(boolean value) {
             set("if_not_exists", value);
             return this;
