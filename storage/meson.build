@@ -9,7 +9,7 @@ storage_sources = files(
   'directory/directory.cc', 'directory/directory_format.cc', 'directory/directory_keys.cc',
   'directory/directory_lock.cc', 'salvage/store_remains.cc', 'stores/disk_reserve.cc', 'stores/leveldb_instance.cc',
   'stores/encrypted_store.cc', 'stores/leveldb_cache.cc', 'stores/leveldb_store.cc', 'stores/memory_store.cc',
-  'upgrade/old_directory.cc', 'upgrade/old_records.cc', 'vlog/checksum_stream.cc', 'vlog/direct_writer.cc',
+  'old_data/old_directory.cc', 'old_data/old_records.cc', 'vlog/checksum_stream.cc', 'vlog/direct_writer.cc',
   'vlog/log_disk.cc', 'vlog/log_format.cc', 'vlog/log_memory.cc', 'vlog/log_scan.cc', 'heap_trimmer.cc',
   'payloads/payload_file.cc', 'payloads/payload_writer.cc',
 )

@@ -1,7 +1,7 @@
 #include "core/engine/run_upgrade.h"
 
-#include "core/engine/upgrade/convert.h"
-#include "storage/upgrade/old_directory.h"
+#include "core/engine/old_data/convert.h"
+#include "storage/old_data/old_directory.h"
 
 namespace grape::engine {
 
@@ -25,12 +25,12 @@ Status write_derived_files(const base::Path& path) {
 }
 
 // Reads all points as a program would.
-Result<upgrade::Digest> read_digest(Database& database, const std::string& collection) {
+Result<old_data::Digest> read_digest(Database& database, const std::string& collection) {
     request::ScrollPoints scroll;
     scroll.collection = collection;
     scroll.limit = 32;  // a point can have many MiB
     scroll.with_vectors.kind = request::WithVectors::Kind::all;
-    upgrade::Digest digest;
+    old_data::Digest digest;
     do {
         GRAPE_ASSIGN(const reply::Reply answer, database.execute({scroll, {}}));
         const auto& page = std::get<reply::ScrollReply>(answer.body);
@@ -50,13 +50,13 @@ Result<upgrade::Digest> read_digest(Database& database, const std::string& colle
     return digest;
 }
 
-Status verify_upgraded(const base::Path& path, const upgrade::Digests& original) {
+Status verify_upgraded(const base::Path& path, const old_data::Digests& original) {
     GRAPE_ASSIGN(const std::unique_ptr<Database> copy, open_upgraded(path.read_only()));
     GRAPE_ASSIGN(const reply::Reply answer, copy->execute({request::VerifyDatabase(), {}}));
     const auto& problems = std::get<reply::VerifyReply>(answer.body).problems;
     if (!problems.empty()) return Status::make_corrupt("the copy is damaged: ", problems.front());
     for (const auto& [name, expected] : original) {
-        GRAPE_ASSIGN(const upgrade::Digest found, read_digest(*copy, name));
+        GRAPE_ASSIGN(const old_data::Digest found, read_digest(*copy, name));
         if (found.value() == expected.value()) continue;
         return Status::make_corrupt("collection '", name, "': the copy differs from the original");
     }
@@ -72,11 +72,11 @@ Status upgrade_if_old(const base::Path& path, const OpenOptions& options,
     const auto write_copy = [&](const base::Path& copy) -> Status {
         base::log(options.logger, base::LogLevel::info,
                   base::cat(path, ": upgrading the database from version 0.1"));
-        GRAPE_ASSIGN(const auto digests, upgrade::convert(path, copy, identity.database_id));
+        GRAPE_ASSIGN(const auto digests, old_data::convert(path, copy, identity.database_id));
         GRAPE_TRY(write_derived_files(copy));
         return verify_upgraded(copy, digests);
     };
-    return storage::upgrade::upgrade_directory(path, identity, write_copy);
+    return storage::old_data::upgrade_directory(path, identity, write_copy);
 }
 
 }  // namespace grape::engine

@@ -10,7 +10,7 @@ host_lib = static_library('grape_host',
   'host/erasure.cc', 'host/founding.cc', 'host/growth.cc', 'host/host.cc', 'host/index_cost.cc', 'host/journal.cc',
   'host/log_store.cc', 'host/memory_shares.cc', 'host/meter.cc', 'host/moment.cc', 'host/shard_codec.cc',
   'host/shard_data.cc', 'host/shard_split.cc', 'host/shards.cc', 'host/transfer.cc', 'host/write_gate.cc',
-  'host/half.cc', 'host/locator.cc', 'host/shard_copies.cc', 'host/shard_reads.cc', 'host/zero_vectors.cc',
+  'host/half.cc', 'host/locator.cc', 'host/shard_copies.cc', 'host/shard_reads.cc', 'host/old_data/zero_vectors.cc',
   'host/options.cc', 'host/shard_archive.cc',
   dependencies: cluster_dep, kwargs: unit)
 host_dep = declare_dependency(link_with: host_lib, dependencies: cluster_dep)

@@ -10,7 +10,7 @@
 #include "storage/directory/directory.h"
 #include "storage/directory/directory_keys.h"
 #include "storage/directory/directory_lock.h"
-#include "storage/upgrade/old_directory.h"
+#include "storage/old_data/old_directory.h"
 #include "storage/vlog/log.h"
 
 namespace grape::engine::salvage {
@@ -141,7 +141,7 @@ Status Salvage::read_identity(const std::string& directory, std::string_view use
         identity =
             storage::directory::Identity{*id, true, false, base::exists(directory + "/KEYS")};
     }
-    if (const auto is_old = storage::upgrade::needs_upgrade(directory, *identity);
+    if (const auto is_old = storage::old_data::needs_upgrade(directory, *identity);
         is_old.ok() && *is_old) {
         return Status::make_unsupported(directory, ": cannot salvage a database of version 0.1");
     }

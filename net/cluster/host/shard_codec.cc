@@ -1,7 +1,7 @@
 #include "net/cluster/host/shard_codec.h"
 
 #include "net/cluster/codec.h"
-#include "net/cluster/host/zero_vectors.h"
+#include "net/cluster/host/old_data/zero_vectors.h"
 #include "net/cluster/ownership.h"
 
 // The forms specialise a template of the enclosing namespace, so they cannot be in this one.
@@ -154,13 +154,13 @@ namespace grape::net::cluster::host {
 raft::Data encode_request(const request::Request& request, uint64_t format) {
     Writer out;
     out.has_format_5 = format <= 5;
-    if (needs_zero_vector_mark(request)) out.bytes += kZeroVectorMark;
+    if (old_data::needs_zero_vector_mark(request)) out.bytes += old_data::kZeroVectorMark;
     out.put(request);
     return std::make_shared<const std::string>(std::move(out.bytes));
 }
 
 base::Result<request::Request> decode_request(std::string_view bytes) {
-    if (bytes.starts_with(kZeroVectorMark)) bytes.remove_prefix(1);
+    if (bytes.starts_with(old_data::kZeroVectorMark)) bytes.remove_prefix(1);
     return decode<request::Request>(bytes);
 }
 

@@ -7,8 +7,8 @@
 
 #include "net/cluster/host/growth.h"
 #include "net/cluster/host/meter.h"
+#include "net/cluster/host/old_data/zero_vectors.h"
 #include "net/cluster/host/shard_codec.h"
-#include "net/cluster/host/zero_vectors.h"
 #include "net/cluster/link/frames.h"
 
 namespace grape::net::cluster::host {
@@ -267,7 +267,7 @@ Result<reply::Reply> ShardData::write(std::string_view command, const request::R
     const std::shared_ptr<const Open> open = current();
     engine::Database& database = *open->database;
     if (!open->ownership.accepts(request.splits, true)) return is_splitting();
-    GRAPE_TRY(check_zero_vectors(database, command, request.body));
+    GRAPE_TRY(old_data::check_zero_vectors(database, command, request.body));
     GRAPE_ASSIGN(const uint64_t growth, check_growth(database, request.body));
     const auto* const index = std::get_if<request::CreateFieldIndex>(&request.body);
     if (index == nullptr) {

@@ -1,5 +1,5 @@
 // Replicas apply entries with zero vectors as the version that wrote them did.
-#include "net/cluster/host/zero_vectors.h"
+#include "net/cluster/host/old_data/zero_vectors.h"
 
 #include <gtest/gtest.h>
 
@@ -29,8 +29,8 @@ TEST(ZeroVectors, need_the_mark_with_cosine) {
         const std::string command = *encode_request(write);
         const std::string old_command = command.substr(1);
         EXPECT_TRUE(decode_request(command).ok() && decode_request(old_command).ok());
-        EXPECT_TRUE(check_zero_vectors(**database, command, write.body).ok());
-        EXPECT_EQ(check_zero_vectors(**database, old_command, write.body).ok(), name == "dot");
+        EXPECT_TRUE(old_data::check_zero_vectors(**database, command, write.body).ok());
+        EXPECT_EQ(old_data::check_zero_vectors(**database, old_command, write.body).ok(), name == "dot");
     }
 }
 

@@ -1,8 +1,8 @@
-#include "core/engine/upgrade/old_vectors.h"
+#include "core/engine/old_data/old_vectors.h"
 
 #include "core/base/check.h"
 
-namespace grape::engine::upgrade {
+namespace grape::engine::old_data {
 
 using base::Result;
 using base::Status;
@@ -111,4 +111,4 @@ Result<base::Bytes> OldVectors::read(uint32_t row) const {
     return view.bytes();
 }
 
-}  // namespace grape::engine::upgrade
+}  // namespace grape::engine::old_data

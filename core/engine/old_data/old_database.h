@@ -11,7 +11,7 @@
 #include "storage/record_codec.h"
 #include "storage/store.h"
 
-namespace grape::engine::upgrade {
+namespace grape::engine::old_data {
 
 // A frame of the vector log.
 struct LoggedVectors {
@@ -43,4 +43,4 @@ struct OldDatabase {
     uint64_t last_commit = 0;
 };
 
-}  // namespace grape::engine::upgrade
+}  // namespace grape::engine::old_data

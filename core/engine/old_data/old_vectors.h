@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "core/engine/upgrade/old_database.h"
+#include "core/engine/old_data/old_database.h"
 #include "core/index/vector_segment.h"
 
-namespace grape::engine::upgrade {
+namespace grape::engine::old_data {
 
 class OldVectors {
   public:
@@ -47,4 +47,4 @@ class OldVectors {
     std::vector<std::shared_ptr<storage::Blob>> files_;
 };
 
-}  // namespace grape::engine::upgrade
+}  // namespace grape::engine::old_data

@@ -8,13 +8,13 @@
 #include <string>
 
 #include "core/base/path.h"
-#include "core/engine/upgrade/digest.h"
+#include "core/engine/old_data/digest.h"
 
-namespace grape::engine::upgrade {
+namespace grape::engine::old_data {
 
 using Digests = std::map<std::string, Digest>;  // by name of the collection
 
 // Creates the directory `to`. Returns the digests of the original, which is not changed.
 base::Result<Digests> convert(const base::Path& from, const base::Path& to, uint64_t database_id);
 
-}  // namespace grape::engine::upgrade
+}  // namespace grape::engine::old_data

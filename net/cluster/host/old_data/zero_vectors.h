@@ -8,7 +8,7 @@
 
 #include "core/engine/database.h"
 
-namespace grape::net::cluster::host {
+namespace grape::net::cluster::host::old_data {
 
 // Precedes a write that contains a zero vector. No request begins with it.
 inline constexpr char kZeroVectorMark = '\1';
@@ -18,4 +18,4 @@ bool needs_zero_vector_mark(const request::Request& request);
 base::Status check_zero_vectors(engine::Database& database, std::string_view command,
                                 const request::RequestBody& body);
 
-}  // namespace grape::net::cluster::host
+}  // namespace grape::net::cluster::host::old_data

@@ -1,14 +1,14 @@
-#include "core/engine/upgrade/old_database.h"
+#include "core/engine/old_data/old_database.h"
 
 #include <algorithm>
 
 #include "core/base/checksum.h"
 #include "storage/blobs/blob_store.h"
+#include "storage/old_data/old_records.h"
 #include "storage/stores/leveldb_store.h"
-#include "storage/upgrade/old_records.h"
 #include "storage/vlog/log.h"
 
-namespace grape::engine::upgrade {
+namespace grape::engine::old_data {
 namespace {
 
 using base::Result;
@@ -23,7 +23,7 @@ OldCollection* find_collection(OldDatabase& old, uint32_t number) {
 
 Status read_collections(OldDatabase& old) {
     const auto read = [&](std::string_view, std::string_view value) -> Status {
-        GRAPE_ASSIGN(const auto record, storage::upgrade::decode_old_collection(value));
+        GRAPE_ASSIGN(const auto record, storage::old_data::decode_old_collection(value));
         old.collections[record.number].record = record;
         return {};
     };
@@ -50,7 +50,7 @@ Status read_segments(OldDatabase& old) {
 Status read_commits(OldDatabase& old) {
     uint64_t previous = 0;
     const auto read = [&](std::string_view, std::string_view value) -> Status {
-        GRAPE_ASSIGN(storage::CommitRecord record, storage::upgrade::decode_old_commit(value));
+        GRAPE_ASSIGN(storage::CommitRecord record, storage::old_data::decode_old_commit(value));
         if (old.last_commit != 0 && record.previous != previous) {
             return Status::make_corrupt("commit record ", record.number,
                                         " does not follow the previous one");
@@ -127,4 +127,4 @@ Result<OldDatabase> OldDatabase::open(const base::Path& path, uint64_t database_
     return old;
 }
 
-}  // namespace grape::engine::upgrade
+}  // namespace grape::engine::old_data

@@ -1,4 +1,4 @@
-#include "core/engine/upgrade/convert.h"
+#include "core/engine/old_data/convert.h"
 
 #include <algorithm>
 #include <unordered_map>
@@ -6,16 +6,16 @@
 #include "core/base/check.h"
 #include "core/base/limits.h"
 #include "core/engine/backup/batch_writer.h"
+#include "core/engine/old_data/old_vectors.h"
 #include "core/engine/snapshot/sizes.h"
-#include "core/engine/upgrade/old_vectors.h"
 #include "core/index/vector_file.h"
 #include "core/vector/convert.h"
 #include "storage/blobs/blob_store.h"
 #include "storage/directory/directory.h"
+#include "storage/old_data/old_records.h"
 #include "storage/stores/leveldb_store.h"
-#include "storage/upgrade/old_records.h"
 
-namespace grape::engine::upgrade {
+namespace grape::engine::old_data {
 namespace {
 
 using base::Result;
@@ -178,7 +178,7 @@ Status copy_database_keys(const OldDatabase& old, backup::BatchWriter& out) {
     GRAPE_TRY(storage::scan(*old.store, storage::settings_key(), copy));
     GRAPE_TRY(storage::scan(*old.store, storage::alias_prefix(), copy));
     const auto copy_use = [&](std::string_view key, std::string_view value) -> Status {
-        GRAPE_ASSIGN(const storage::KeyUse use, storage::upgrade::decode_old_key_use(value));
+        GRAPE_ASSIGN(const storage::KeyUse use, storage::old_data::decode_old_key_use(value));
         return use.commit <= old.last_commit ? out.put(key, storage::encode(use)) : Status();
     };
     GRAPE_TRY(storage::scan(*old.store, storage::tree_prefix(Tree::keys), copy_use));
@@ -219,4 +219,4 @@ Result<Digests> convert(const base::Path& from, const base::Path& to, uint64_t d
     return digests;
 }
 
-}  // namespace grape::engine::upgrade
+}  // namespace grape::engine::old_data

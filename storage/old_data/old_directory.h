@@ -15,7 +15,7 @@
 #include "core/base/path.h"
 #include "storage/directory/directory_format.h"
 
-namespace grape::storage::upgrade {
+namespace grape::storage::old_data {
 
 // Whether the directory is in the state `old` or `replacing`.
 base::Result<bool> needs_upgrade(const base::Path& path, const directory::Identity& identity);
@@ -28,4 +28,4 @@ using WriteCopy = std::function<base::Status(const base::Path& copy)>;
 base::Status upgrade_directory(const base::Path& path, directory::Identity& identity,
                                const WriteCopy& write_copy);
 
-}  // namespace grape::storage::upgrade
+}  // namespace grape::storage::old_data

@@ -1,4 +1,4 @@
-#include "storage/upgrade/old_directory.h"
+#include "storage/old_data/old_directory.h"
 
 #include <algorithm>
 #include <array>
@@ -12,7 +12,7 @@
 #include "storage/env/frame_reader.h"
 #include "storage/env/leveldb_records.h"
 
-namespace grape::storage::upgrade {
+namespace grape::storage::old_data {
 namespace {
 
 using base::Path;
@@ -189,4 +189,4 @@ Status upgrade_directory(const Path& path, Identity& identity, const WriteCopy& 
     return {};
 }
 
-}  // namespace grape::storage::upgrade
+}  // namespace grape::storage::old_data

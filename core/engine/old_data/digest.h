@@ -8,7 +8,7 @@
 
 #include "core/base/checksum.h"
 
-namespace grape::engine::upgrade {
+namespace grape::engine::old_data {
 
 // `id_hash` is the checksum of the key form of a point's id.
 class Digest {
@@ -30,4 +30,4 @@ class Digest {
     uint64_t sum_ = 0;
 };
 
-}  // namespace grape::engine::upgrade
+}  // namespace grape::engine::old_data

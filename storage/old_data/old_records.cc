@@ -1,11 +1,11 @@
-#include "storage/upgrade/old_records.h"
+#include "storage/old_data/old_records.h"
 
 #include <algorithm>
 
 #include "schema/record_0_1_generated.h"
 #include "storage/row_set.h"
 
-namespace grape::storage::upgrade {
+namespace grape::storage::old_data {
 namespace {
 
 using base::Result;
@@ -91,4 +91,4 @@ Result<KeyUse> decode_old_key_use(std::string_view bytes) {
     return use;
 }
 
-}  // namespace grape::storage::upgrade
+}  // namespace grape::storage::old_data

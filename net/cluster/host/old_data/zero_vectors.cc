@@ -1,4 +1,4 @@
-#include "net/cluster/host/zero_vectors.h"
+#include "net/cluster/host/old_data/zero_vectors.h"
 
 #include <algorithm>
 #include <set>
@@ -7,7 +7,7 @@
 #include "core/request/for_each_vector.h"
 #include "core/vector/convert.h"
 
-namespace grape::net::cluster::host {
+namespace grape::net::cluster::host::old_data {
 
 namespace {
 
@@ -48,4 +48,4 @@ base::Status check_zero_vectors(engine::Database& database, std::string_view com
     return {};
 }
 
-}  // namespace grape::net::cluster::host
+}  // namespace grape::net::cluster::host::old_data

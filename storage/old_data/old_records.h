@@ -6,7 +6,7 @@
 
 #include "storage/record_codec.h"
 
-namespace grape::storage::upgrade {
+namespace grape::storage::old_data {
 
 // The id of each vector is its position.
 base::Result<CollectionRecord> decode_old_collection(std::string_view bytes);
@@ -14,4 +14,4 @@ base::Result<CollectionRecord> decode_old_collection(std::string_view bytes);
 base::Result<CommitRecord> decode_old_commit(std::string_view bytes);
 base::Result<KeyUse> decode_old_key_use(std::string_view bytes);
 
-}  // namespace grape::storage::upgrade
+}  // namespace grape::storage::old_data
