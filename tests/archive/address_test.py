@@ -1,15 +1,15 @@
 """Tests addresses of archives that lack a part."""
 
-import logging
 import os
 import pathlib
+import unittest
 
 import grapedb
 import pytest
 from archive_support import Listener, refusal
 
 
-def test_an_endpoint_without_a_scheme_has_plain_http_only_on_loopback(caplog: pytest.LogCaptureFixture) -> None:
+def test_an_endpoint_without_a_scheme_has_plain_http_only_on_loopback() -> None:
     with Listener(lambda _: refusal(403, "AccessDenied")) as listener:
         own = listener.url.removeprefix("http://")
         os.environ.update(http_proxy=listener.url, https_proxy=listener.url, AWS_MAX_ATTEMPTS="1")
@@ -20,9 +20,9 @@ def test_an_endpoint_without_a_scheme_has_plain_http_only_on_loopback(caplog: py
                 with pytest.raises(grapedb.Error):
                     grapedb.open(address)
         assert not listener.requests
-        with caplog.at_level(logging.WARNING, "grapedb"), pytest.raises(grapedb.Error, match="AccessDenied"):
+        with unittest.TestCase().assertLogs("grapedb") as log, pytest.raises(grapedb.Error, match="AccessDenied"):
             grapedb.open("db", archive=f"s3://bucket/a?endpoint={own}")
-        assert f"http://{own}" in caplog.text
+        assert f"http://{own}" in "".join(log.output)
 
 
 def test_a_damaged_address_of_a_bucket_is_no_folder() -> None:

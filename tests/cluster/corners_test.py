@@ -40,8 +40,8 @@ def test_min_should_without_conditions_matches_nothing(send):
 
 
 def test_a_missing_vector_erases_none(send):
-    upserts = [{"points": [{"id": 1, **more}]} for more in ({}, {"vector": None}, {"vectors": [2]})]
-    upserts += [{"batch": {"ids": [1], **more}} for more in ({}, {"vectors": None}, {"vector": [[2]]})]
+    upserts = [{"points": [{"id": 1, **more}]} for more in ({}, {"vector": None}, {"other": [2]})]
+    upserts += [{"batch": {"ids": [1], **more}} for more in ({}, {"vectors": None}, {"other": [[2]]})]
     for upsert, in_batch in itertools.product(upserts, (False, True)):
         reply = (send("POST", "points/batch", {"operations": [{"upsert": upsert}]}) if in_batch
                  else send("PUT", "points", upsert))

@@ -26,10 +26,10 @@ def some_values(rng, count, tags=("a", "b")):
     return dict(rng.sample(list(values.items()), count))
 
 
-def some_condition(rng):
+def some_condition(rng, unusual_keys=("list[0].a.n", "list.n")):
     n, words = rng.randrange(12), " ".join(rng.sample("wxyz", rng.randint(1, 3)))
     return rng.choice([
-        {"key": rng.choice(["n", "inner.n", "plain", "list[].n", "list[0].a.n", "list.n"]), "match": {"value": n}},
+        {"key": rng.choice(["n", "inner.n", "plain", "list[].n", *unusual_keys]), "match": {"value": n}},
         {"key": "n", "range": {"gte": n, "lt": n + 2}}, {"key": "n", "values_count": {"gt": 1}},
         {"key": "tag", "match": {rng.choice(["any", "except"]): ["a", str(OWNER)]}},
         {"key": "text", "match": {rng.choice(["text", "text_any"]): words}},
@@ -40,7 +40,8 @@ def some_condition(rng):
 
 
 def some_filter(rng):
-    return {"must": [some_condition(rng)], "must_not": [{"should": [some_condition(rng)]}]}
+    # A write refuses to negate a key that no point has, if it looks like a typing error.
+    return {"must": [some_condition(rng)], "must_not": [{"should": [some_condition(rng, ())]}]}
 
 
 def some_operation(rng):

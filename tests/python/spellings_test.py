@@ -7,6 +7,8 @@ import uuid
 
 import grapedb
 
+VECTOR = [1] * 1024  # a smaller collection gets no files
+
 
 def random_ids(count: int) -> list[str]:
     """Returns UUIDs in all spellings, in the order of their values."""
@@ -24,7 +26,7 @@ def check(db: grapedb.Database, ids: list[str]) -> None:
     points = db.collection("c")
     assert [each.id for each in points.scroll()] == ids
     assert [each.id for each in points.get_many([uuid.UUID(each) for each in ids])] == ids
-    assert [each.id for each in points.search([1], len(ids))] == ids
+    assert [each.id for each in points.search(VECTOR, len(ids))] == ids
     page = db.request({"scroll_points": {"collection_name": "c", "limit": 5}})
     assert [*(each["id"] for each in page["points"]), page["next_page_offset"]] == ids[:6]
     assert not db.verify()["problems"]
@@ -33,10 +35,10 @@ def check(db: grapedb.Database, ids: list[str]) -> None:
 def test_ids_keep_their_spelling_in_all_files() -> None:
     ids = random_ids(300)
     with grapedb.open("db", durability="none") as db:
-        points = db.create_collection("c", dim=1, change_feed_commits=10)
+        points = db.create_collection("c", dim=len(VECTOR), change_feed_commits=10)
         position = points.changes().position
-        points.upsert(ids, [[1]] * len(ids), [{"text": each * 200} for each in ids])
-        points.upsert([uuid.UUID(ids[0]).hex.upper()], [[1]])
+        points.upsert(ids, [VECTOR] * len(ids), [{"text": each * 200} for each in ids])
+        points.upsert([uuid.UUID(ids[0]).hex.upper()], [VECTOR])
         points.delete([uuid.UUID(ids[-1])])
         first, _, last = points.changes(position).commits
         assert sorted(first.upserted) == sorted(ids) and last.deleted == [ids.pop()]

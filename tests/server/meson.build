@@ -25,7 +25,6 @@ server_tests = {
   'traces': files('traces_test.py'),
   'transfer': files('transfer_test.py'),
   'url_rights': files('url_rights_test.py'),
-  'write_filters': files('write_filters_test.py'),
 }
 if libraft.found()
   server_tests += {'conditions': files('conditions_test.py'), 'node_provider': files('node_provider_test.py')}
@@ -55,6 +54,10 @@ if get_option('python')
   }
   test('server_inside', from_path, args: ['pytest', files('inside_test.py')], kwargs: with_package,
     suite: ['server', 'extra'], timeout: 120)
+  if libraft.found()
+    test('server_write_filters', from_path, args: ['pytest', files('write_filters_test.py')], kwargs: with_package,
+      suite: 'server', timeout: 200)
+  endif
   test('server_url', from_path, args: ['pytest', files('url_test.py')], kwargs: with_package,
     suite: ['server', 'extra'], timeout: 200)
   test('conformance python through a URL', from_path,

@@ -115,7 +115,8 @@ Status take_text(Context& context, std::string_view text, const FieldPath& at) {
 Result<base::JsonValue> read_tree(const FlatField& value, const Place& place, JsonSubject subject) {
     GRAPE_TRY(check_count(value.text().size(), limits::json_request_bytes_max, place.at));
     GRAPE_TRY(take_text(place.context, value.text(), place.at));
-    auto tree = subject == JsonSubject::filter ? parse_filter(value.text()) : parse_request_json(value.text(), subject);
+    auto tree = subject == JsonSubject::filter ? parse_filter(value.text())
+                                               : parse_request_json(value.text(), subject);
     return tree.ok() ? std::move(tree) : tree.status().within(place.at.text());
 }
 

@@ -115,6 +115,9 @@ Status check_path(std::span<const JsonContainer> path, const KnownMember& member
 
 base::Result<base::JsonValue> parse_request_json(std::string_view text, JsonSubject root) {
     const auto limit = [root](std::span<const JsonContainer> path) {
+        const bool needs_object = root == JsonSubject::request || root == JsonSubject::message;
+        if (needs_object && !path.front().is_object())
+            return Status::make_invalid("expected an object, got an array");
         return check_path(path, {root, "", root}, FieldPath());
     };
     return base::parse_json(text, {.limit = limit});

@@ -134,14 +134,14 @@ def a_wrong_line_is_named_and_the_requests_before_stay(folder):
     good = [json.dumps({"id": number, "vector": [1, 2, number]}) for number in range(30)]
     for bad, text in (
             ('{"id": 7, "vector": [1, 2', "line 18: JSON: byte 25: "),
-            ('{"id": 7, "vector": [1, 2, 3]} {"id": 8}', "unexpected text after the value"),
-            ('{"id": 7, "vector": [1, 2, 3]}, {"id": 8}', "unexpected text after the value"),
+            ('{"id": 7, "vector": [1, 2, 3]} {"id": 8}', "unexpected content after document"),
+            ('{"id": 7, "vector": [1, 2, 3]}, {"id": 8}', "unexpected content after document"),
             ("[1, 2, 3]", "expected a JSON object"),
-            ("hello", "line 18: JSON: byte 0: expected a value"),
-            ('{"id": 7, "vector": [1, 2, 03]}', "JSON: byte 28: expected ',' or ']'"),
+            ("hello", "line 18: JSON: byte 0: unexpected character"),
+            ('{"id": 7, "vector": [1, 2, 03]}', "JSON: byte 27: number with leading zero"),
             ('{"id": 7, "vector": [1, 2, NaN]}', "vector[2]: expected a number, got null"),
             ('{"id": 7, "vector": [1, 2, Infinity]}', "JSON has no Infinity"),
-            ('{"id": 7, "vector": [1, 2, 1e999]}', "too large for a double"),
+            ('{"id": 7, "vector": [1, 2, 1e999]}', "number is infinity"),
             ('{"id": 7, "vector": [1, 2, 1e39]}', "vector[2]: NaN and infinity are not allowed"),
             ('{"id": 7, "vector": [1, 2, "3"]}', "vector[2]: expected a number, got a string"),
             ('{"id": 7, "vector": [1, 2]}', "3 dimensions, got 2"),
@@ -154,10 +154,10 @@ def a_wrong_line_is_named_and_the_requests_before_stay(folder):
             ('{"id": 7, "vector": [1, 2, 3], "extra": 3}', 'unknown member "extra"'),
             ('{"id": 7, "vector": [1, 2, 3], "payload": ' + '{"a":' * 70 + "1" + "}" * 71,
              "nested too deeply (maximum 64 levels)"),
-            ('{"id": 7, "payload": {"a": "\t"}}', "unescaped control character in a string"),
+            ('{"id": 7, "payload": {"a": "\t"}}', "unexpected control character"),
             ('{"id": 7, "payload": {"a": "\\ud800x"}}', "line 18"),
-            ('{"id": 7, "payload": {"a": "\\x"}}', "invalid escape sequence"),
-            (b'{"id": 7, "payload": {"a": "\xff"}}', "a string is not UTF-8"),
+            ('{"id": 7, "payload": {"a": "\\x"}}', "invalid escaped character"),
+            (b'{"id": 7, "payload": {"a": "\xff"}}', "invalid UTF-8"),
     ):
         bad = bad if isinstance(bad, bytes) else bad.encode()
         lines = "\n".join(good[:17]).encode() + b"\n" + bad + b"\n" + "\n".join(good[17:]).encode()

@@ -146,13 +146,14 @@ def facet_says_if_there_are_more_values(folder):
         assert (len(shown.points()), shown.err) == (values, ""), words
 
 
-def a_text_index_changes_what_contains_means(folder):
+def contains_compares_words_with_and_without_an_index(folder):
+    def counts():
+        return [grape(folder, "count", "db", "c", "--where", f"word contains {each}").out for each in ("oa", "OAK")]
+
     fill(folder)
-    search = ["count", "db", "c", "--where", "word contains oa"]
-    assert grape(folder, *search).out == "1\n"
-    grape(folder, "create-index", "db", "c", "word", "--type", "text", text="now compare whole words")
-    assert grape(folder, *search).out == "0\n"
-    assert grape(folder, "count", "db", "c", "--where", "word contains OAK").out == "1\n"
+    assert counts() == ["0\n", "1\n"]
+    grape(folder, "create-index", "db", "c", "word", "--type", "text")
+    assert counts() == ["0\n", "1\n"]
 
 
 def erase_deleted_leaves_no_payload(folder):
@@ -385,7 +386,7 @@ def search_says_what_is_wrong(folder):
     grape(folder, "search", "db", "c", "--vector", "[1, 2", code=4, text="--vector: JSON: byte 5: ")
     grape(folder, "search", "db", "c", "--vector", "7", code=4, text="expected a JSON array")
     grape(folder, "search", "db", "c", "--vector", '[1, 2, "x"]', code=4, text="expected a number")
-    grape(folder, "search", "db", "c", "--vector", "[1,2,3],\"limit\":[1]", code=4, text="unexpected text")
+    grape(folder, "search", "db", "c", "--vector", "[1,2,3],\"limit\":[1]", code=4, text="unexpected content")
     grape(folder, "search", "db", "c", "--id", 77, code=3, text="no point 77")
     grape(folder, "search", "db", "c", "--id", 1, "-k", 0, code=4, text="limit: expected an integer of at least 1")
     grape(folder, "search", "db", "c", "--id", 1, "-k", 999999999)

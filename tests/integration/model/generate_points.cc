@@ -88,7 +88,7 @@ std::vector<float> Generator::numbers(const request::VectorParams& params) {
         if (small) {
             value = static_cast<float>(random_.below(5)) - (bytes ? 0.0f : 2.0f);
         } else if (bytes) {
-            value = static_cast<float>(random_.below(25600)) / 100.0f;
+            value = static_cast<float>(random_.below(256));
         } else {
             value = (static_cast<float>(random_.below(1u << 20)) - float{1u << 19}) / 65536.0f;
         }

@@ -94,10 +94,6 @@ support::Exit run_create_index(const syntax::Arguments& arguments, support::Outp
     session.close();
     out.line(out.json() ? cat("{\"indexed\":", support::quote(field), ",\"type\":\"", type, "\"}")
                         : cat("indexed '", field, "' as ", type));
-    if (type == "text") {
-        out.hint(cat("conditions such as \"", field,
-                     " contains oak\" now compare whole words and ignore case"));
-    }
     return support::Exit::ok;
 }
 

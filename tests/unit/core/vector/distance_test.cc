@@ -246,6 +246,7 @@ float canonical(const std::vector<float>& a, const std::vector<float>& b, Distan
     for (const size_t half : {16u, 8u, 4u, 2u, 1u}) {
         for (size_t lane = 0; lane < half; ++lane) lanes[lane] = lanes[lane] + lanes[lane + half];
     }
+    if (distance == Distance::cosine) return std::clamp(lanes[0], -1.0f, 1.0f);
     return distance == Distance::euclid ? std::sqrt(lanes[0]) : lanes[0];
 }
 
@@ -316,9 +317,9 @@ TEST(Distance, an_empty_block_writes_nothing) {
 
 // Scores must be identical in every build and on every machine, so their hashes are recorded.
 TEST(Distance, scores_have_the_recorded_bits_on_every_machine) {
-    constexpr uint64_t recorded[3][4] = {{0x392421FF4A2D36E2ull, 0x392421FF4A2D36E2ull,
+    constexpr uint64_t recorded[3][4] = {{0x7C1F3A63C669D113ull, 0x392421FF4A2D36E2ull,
                                           0xDA6E844FA1112856ull, 0x60BF3DF2934A9155ull},
-                                         {0x255FED6F50CA6246ull, 0x255FED6F50CA6246ull,
+                                         {0xA92D7774885DA434ull, 0x255FED6F50CA6246ull,
                                           0x567D916044198E03ull, 0xFAB63496FDB4904Aull},
                                          {0x37D687F71818A548ull, 0xBE9DD63598C2CD7Cull,
                                           0x45CE9FF9621D8B8Cull, 0xE84F032BA4774FE5ull}};

@@ -5,6 +5,7 @@
 #include <random>
 #include <set>
 
+#include "core/engine/write/write_fields.h"
 #include "tests/unit/core/engine/services_fixture.h"
 
 namespace grape::engine::maintenance {
@@ -188,7 +189,9 @@ void expire_by_until(EngineParts& parts) {
     update.ttl_field = "until";
     commit::Change change;
     change.apply = [&](commit::StagedCommit& staged) {
-        return write::apply_update(staged, update);
+        GRAPE_TRY(write::apply_update(staged, update));
+        std::vector<uint64_t> old_files;
+        return write::require_ttl_index(staged, update.collection, &old_files);
     };
     ASSERT_TRUE(parts.commit_queue->run(change).ok());
 }

@@ -131,8 +131,8 @@ TEST(DecodePoints, refuses_wrong_payloads_and_members) {
                                     std::string(base::limits::payload_bytes_max, 'x'), "\"}}"))
                   .substr(0, 33),
               "GRAPE_E_LIMIT: points[1].payload:");
-    EXPECT_EQ(point_error(R"({"id":1,"vectors":[1]})"),
-              "GRAPE_E_INVALID: points[0]: unknown member \"vectors\"; allowed: id, vector, "
+    EXPECT_EQ(point_error(R"({"id":1,"values":[1]})"),
+              "GRAPE_E_INVALID: points[0]: unknown member \"values\"; allowed: id, vector, "
               "payload, if_version");
     EXPECT_EQ(point_error(R"({"id":1,"if_version":-1})").substr(0, 37),
               "GRAPE_E_INVALID: points[0].if_version");

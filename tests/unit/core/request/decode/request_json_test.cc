@@ -76,7 +76,8 @@ TEST(RequestJson, cuts_long_names_in_messages_between_characters) {
 
 TEST(RequestJson, reports_bad_json_with_its_place) {
     EXPECT_EQ(error_of(R"({"flush":{})"), "GRAPE_E_INVALID: JSON: byte 11: unexpected end of data");
-    EXPECT_EQ(error_of(base::cat(R"({"flush":)", std::string(100, '['))).substr(0, 20),
+    const std::string nested = std::string(100, '[') + std::string(100, ']');
+    EXPECT_EQ(error_of(base::cat(R"({"flush":)", nested, "}")).substr(0, 20),
               "GRAPE_E_LIMIT: JSON:");
 }
 
