@@ -26,22 +26,23 @@ def some_values(rng, count, tags=("a", "b")):
     return dict(rng.sample(list(values.items()), count))
 
 
-def some_condition(rng, unusual_keys=("list[0].a.n", "list.n")):
+def some_condition(rng, has_new_keys=True):
+    """New keys are those that no point has at first. A batch that negates one is refused as a typing error."""
+    new_keys, new_empty_keys = (["list[0].a.n", "list.n"], ["inner.inner", "list[].tag"]) if has_new_keys else ([], [])
     n, words = rng.randrange(12), " ".join(rng.sample("wxyz", rng.randint(1, 3)))
     return rng.choice([
-        {"key": rng.choice(["n", "inner.n", "plain", "list[].n", *unusual_keys]), "match": {"value": n}},
+        {"key": rng.choice(["n", "inner.n", "plain", "list[].n", *new_keys]), "match": {"value": n}},
         {"key": "n", "range": {"gte": n, "lt": n + 2}}, {"key": "n", "values_count": {"gt": 1}},
         {"key": "tag", "match": {rng.choice(["any", "except"]): ["a", str(OWNER)]}},
         {"key": "text", "match": {rng.choice(["text", "text_any"]): words}},
         {"key": "place", "geo_radius": {"center": {"lon": n, "lat": 0}, "radius": 120_000}},
         {"nested": {"key": "list", "filter": {"must": {"key": "n", "range": {"lt": n}}}}},
-        {"is_empty": {"key": rng.choice(["inner", "inner.inner", "list[]", "list[].tag", "tag[]"])}},
+        {"is_empty": {"key": rng.choice(["inner", "list[]", "tag[]", *new_empty_keys])}},
         {rng.choice(["is_empty", "is_null"]): {"key": "tag"}}])
 
 
-def some_filter(rng):
-    # A write refuses to negate a key that no point has, if it looks like a typing error.
-    return {"must": [some_condition(rng)], "must_not": [{"should": [some_condition(rng, ())]}]}
+def some_filter(rng, has_new_keys=False):
+    return {"must": [some_condition(rng, has_new_keys)], "must_not": [{"should": [some_condition(rng, has_new_keys)]}]}
 
 
 def some_operation(rng):
@@ -71,7 +72,7 @@ def test_batches_and_transactions_equal_single_requests():
                 points.create_index(key, kind)
             points.upsert(range(60), [[1]] * 60, payloads)
         single = db.collection("single")
-        operations = [some_operation(rng) for _ in range(900)]
+        operations, accepted = [some_operation(rng) for _ in range(900)], []
         number = db.request({"begin_transaction": {}})["transaction"]
 
         def send(operation, body):
@@ -80,16 +81,22 @@ def test_batches_and_transactions_equal_single_requests():
         for i, (operation, body) in enumerate(operations):
             if operation == "set_payload":  # leaves a lasting trace of the selected points
                 body["payload"][f"step{i}"] = 1
-            db.request({operation: {**body, "collection_name": "single"}})
+            try:
+                db.request({operation: {**body, "collection_name": "single"}})
+            except grapedb.InvalidError as error:  # no stored value can fail a negation
+                assert error.reason == "filter_without_value"
+                continue
+            accepted.append((operation, body))
             send(operation, body)
             if i % 5 == 0:
-                condition = some_filter(rng)
+                condition = some_filter(rng, has_new_keys=True)
                 assert send("count_points", {"filter": condition})["count"] == single.count(condition), condition
         db.request({"commit_transaction": {}, "transaction": number})
-        db.batch_update([{name.removesuffix("_points"): body} for name, body in operations], collection="batch")
+        assert len(accepted) > 700
+        db.batch_update([{name.removesuffix("_points"): body} for name, body in accepted], collection="batch")
         for name in ("batch", "transaction"):
             assert contents(db.collection(name)) == contents(single), name
-            for condition in [some_filter(rng) for _ in range(20)]:
+            for condition in [some_filter(rng, has_new_keys=True) for _ in range(20)]:
                 assert db.collection(name).count(condition) == single.count(condition), condition
 
 

@@ -1,10 +1,30 @@
 // Random filters on existing payload values, and requests that use them.
+#include "core/request/filter_guard.h"
 #include "tests/integration/model/generator.h"
 
 namespace grape::model {
 
 using base::JsonKind;
 using base::JsonValue;
+
+namespace {
+
+// A write can refuse such a filter because of the stored values, which the model does not imitate.
+bool negates_field(const query::Filter& filter) {
+    bool out = false;
+    request::matches_all_if(filter, [&out](const request::Leaf& leaf) {
+        const auto* field = std::get_if<query::FieldCondition>(&leaf.condition);
+        out |= field != nullptr
+                   ? leaf.is_negated || std::holds_alternative<query::MatchExcept>(field->check) ||
+                         std::holds_alternative<query::ValuesCount>(field->check)
+                   : std::holds_alternative<query::IsEmpty>(leaf.condition) ||
+                         std::holds_alternative<query::IsNull>(leaf.condition);
+        return false;
+    });
+    return out;
+}
+
+}  // namespace
 
 // Returns a path to a field, usually at the top level.
 payload::JsonPath Generator::field() {
@@ -120,7 +140,8 @@ request::PointSelection Generator::filtered_selection(const std::string& name) {
     request::PointSelection out;
     const ModelCollection* found = collection(name);
     for (int i = 0; i < 4; ++i) {
-        out.filter = filter(name, 1, false);
+        do out.filter = filter(name, 1, false);
+        while (negates_field(*out.filter));
         size_t count = 0;
         if (found == nullptr) return out;
         for (const auto& [id, point] : found->points) count += matches(id, *point, out.filter);

@@ -30,7 +30,8 @@ TEST(ZeroVectors, need_the_mark_with_cosine) {
         const std::string old_command = command.substr(1);
         EXPECT_TRUE(decode_request(command).ok() && decode_request(old_command).ok());
         EXPECT_TRUE(old_data::check_zero_vectors(**database, command, write.body).ok());
-        EXPECT_EQ(old_data::check_zero_vectors(**database, old_command, write.body).ok(), name == "dot");
+        EXPECT_EQ(old_data::check_zero_vectors(**database, old_command, write.body).ok(),
+                  name == "dot");
     }
 }
 
