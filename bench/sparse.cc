@@ -170,7 +170,7 @@ class Measurement {
   private:
     const Vectors& documents_;
     const Vectors& queries_;
-    const base::ChunkedBitset deleted_;
+    const index::ChunkedBitset deleted_;
     const Order order_;
 };
 

@@ -11,7 +11,7 @@ namespace grape::capi::shared {
 
 class LocalRunner final : public Runner {
   public:
-    // Who has made the call: this process, or another one that shares the database.
+    // The process that has made the call: this one, or another one that shares the database.
     enum class Caller : uint8_t { owner, guest };
     // Receives the progress of a backup. Returns false to cancel it.
     using Progress = std::function<bool(uint64_t done, uint64_t total)>;

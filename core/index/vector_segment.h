@@ -14,8 +14,8 @@
 #include <span>
 #include <vector>
 
-#include "core/base/chunked_bitset.h"
 #include "core/base/result.h"
+#include "core/index/chunked_bitset.h"
 #include "core/vector/datatype.h"
 #include "storage/blob.h"
 
@@ -103,11 +103,11 @@ class VectorSegment {
 struct SegmentView {
     std::shared_ptr<const VectorSegment> data;
     uint32_t length = 0;
-    base::ChunkedBitset deleted;       // deleted or replaced positions
-    base::ChunkedBitset indexed = {};  // positions that the graph indexes
-    uint32_t deleted_indexed = 0;      // positions in both sets
+    ChunkedBitset deleted;         // deleted or replaced positions
+    ChunkedBitset indexed = {};    // positions that the graph indexes
+    uint32_t deleted_indexed = 0;  // positions in both sets
     // The same for the partitions. No position is both indexed and partitioned.
-    base::ChunkedBitset partitioned = {};
+    ChunkedBitset partitioned = {};
     uint32_t deleted_partitioned = 0;
 
     uint32_t current() const { return length - deleted.count(); }

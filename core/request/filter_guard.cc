@@ -15,8 +15,8 @@ using base::Status;
 
 namespace {
 
-Status without_value(base::Sentence message) {
-    return Status::make_invalid(std::move(message)).because(base::Reason::filter_without_value);
+Status without_value(const base::Sentence& message) {
+    return Status::make_invalid(message).because(base::Reason::filter_without_value);
 }
 
 // --- what only the JSON shows ---
@@ -202,8 +202,8 @@ class ReachFinder {
         return out;
     }
 
-    void note(base::Sentence message) {
-        if (problem_.ok()) problem_ = without_value(std::move(message));
+    void note(const base::Sentence& message) {
+        if (problem_.ok()) problem_ = without_value(message);
     }
 
     const std::function<bool(const Leaf&)> lets_all_pass_;

@@ -74,6 +74,7 @@ def a_cluster_upgrades_node_by_node(folder):
             stored |= load.acknowledged
             cluster.check_agreement()
         newest = cluster[1].send("GET", "/cluster").result["peers"]["1"]["format"]
-        wait_until(lambda: all(each.send("GET", "/cluster").result["format"] == newest for each in cluster.nodes.values()))
+        wait_until(lambda: all(each.send("GET", "/cluster").result["format"] == newest
+                               for each in cluster.nodes.values()))
         check_filters(cluster, "filters", matches=1)
         assert cluster.ids() == stored

@@ -76,7 +76,7 @@ def test_whole_requests_are_guarded_whatever_they_ask():
         fill(db)
         for options in ({}, {"guard_filters": False}, {"guard_filters": True}):
             request = {"delete_points": {"collection_name": "c", "filter": {"must_not": []}}, **options}
-            fails(grapedb.InvalidError, lambda: db.request(request), "matches all points")
+            fails(grapedb.InvalidError, lambda sent=request: db.request(sent), "matches all points")
         assert db.request({"delete_points": {"collection_name": "c", "filter": {"must": []}}})["points"] == 60
 
 

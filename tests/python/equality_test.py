@@ -65,9 +65,11 @@ def test_text_filters_compare_words(settings: Any) -> None:
         c = db.create_collection("c", dim=1)
         if settings is not None:
             c.create_index("text", "text", settings=settings)
-        c.upsert([1, 2, 3], [[1]] * 3, [{"text": each} for each in ("Art for children", "A quarter", "Modern-art, for all")])
+        texts = ("Art for children", "A quarter", "Modern-art, for all")
+        c.upsert([1, 2, 3], [[1]] * 3, [{"text": each} for each in texts])
         text = Field("text")
         for selected, expected in [(text.text("art"), [1, 3]), (text.text("FOR modern"), [3]), (text.text(""), []),
                                    (text.text_any("child QUARTER"), [2]), (text.phrase("art for"), [1, 3]),
-                                   (text.phrase("for art"), []), (text.substring("art"), [2, 3]), ("text contains ART", [1, 3])]:
+                                   (text.phrase("for art"), []), (text.substring("art"), [2, 3]),
+                                   ("text contains ART", [1, 3])]:
             assert [each.id for each in c.scroll(selected)] == expected, selected

@@ -132,7 +132,8 @@ def test_the_zone_of_earlier_points_and_of_another_handle_is_unknown(move_to):
             assert ids_of(db) == []
 
 
-@pytest.mark.parametrize("until", [1_600_000_000, 0, 1.5, True, "", "tomorrow", {"at": "2001-01-01"}, ["2999-01-01", 1]])
+@pytest.mark.parametrize("until", [1_600_000_000, 0, 1.5, True, "", "tomorrow", {"at": "2001-01-01"},
+                                   ["2999-01-01", 1]])
 def test_a_value_with_which_a_point_would_never_expire_is_refused(until):
     with grapedb.open(":memory:") as db:
         points = db.create_collection("c", dim=1)

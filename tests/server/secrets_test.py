@@ -35,11 +35,13 @@ def a_variable_without_a_value_is_refused_in_any_source(folder):
 
 def variables_are_refused_but_passwords_are_not(folder):
     def printed(value, code):
-        return run("--print-config", "--config", write(folder + "/a.yaml", f"service:\n  api_key: {value}\n"), code=code)
+        path = write(folder + "/a.yaml", f"service:\n  api_key: {value}\n")
+        return run("--print-config", "--config", path, code=code)
 
-    for value in ("$KEY", "$api_key", "$apiKey", "${apiKey}", "a-${KEY:-s3cret}", "$${KEY}", "$(cat my.key)", "a-$(KEY)",
-                  "'`cat my.key`'", "'{{ key }}'", "a{{ key }}", "${{ secrets.KEY }}", "'%KEY%'", "'\"$KEY\"'",
-                  "|\n    $KEY", "!env KEY", "$env:KEY", "<your-api-key>", "'{KEY}'", "a-$API_KEY", "$K8S_KEY_2"):
+    for value in ("$KEY", "$api_key", "$apiKey", "${apiKey}", "a-${KEY:-s3cret}", "$${KEY}", "$(cat my.key)",
+                  "a-$(KEY)", "'`cat my.key`'", "'{{ key }}'", "a{{ key }}", "${{ secrets.KEY }}", "'%KEY%'",
+                  "'\"$KEY\"'", "|\n    $KEY", "!env KEY",
+                  "$env:KEY", "<your-api-key>", "'{KEY}'", "a-$API_KEY", "$K8S_KEY_2"):
         assert "s3cret" not in printed(value, 2), value
     for value in ("pa$$word", "$2b$12$aBc", "$xK9mQ2", "$a8f3c2d9", "a${9}b", "a${b", "$", "'%'", "'%aB%'", "!!str 123",
                   "'!a b'", "a$bc", "<xK9mQ2>"):

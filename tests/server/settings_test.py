@@ -86,7 +86,8 @@ def test_misspelt_and_misplaced_protections_are_refused() -> None:
     assert "did you mean service.api_key?" in refusal_of_file("storage: {api_kye: s3cret}")
     for text in ("tls: true", "tls: {enabled: true}", "service: {ssl: true}", "storage: {backup: 's3://b'}",
                  "storage: {cipher: 'passphrase:s3cret'}", "service: {api_key_file: a}", "service:\n  api_kye:s3cret",
-                 "storage: {encrypt: true}", "auth: {password: s3cret}", "service: {api_kye: }", "servce: api_key:s3cret"):
+                 "storage: {encrypt: true}", "auth: {password: s3cret}", "service: {api_kye: }",
+                 "servce: api_key:s3cret"):
         refusal_of_file(text)
 
 

@@ -92,7 +92,8 @@ def writes_with(selected: Json) -> list[tuple[str, Json]]:
 def check_api(send: Send, write: Send | None = None, *, rounds: int = 150, kinds: int = 5, shards: int = 1,
               is_protobuf: bool = False) -> None:
     """`write` sends the writes with filters, which are of the first `kinds` of writes_with()."""
-    send("create_collection", {"collection_name": "c", "vectors": {"size": 1, "distance": "Dot"}, "shard_number": shards})
+    send("create_collection", {"collection_name": "c", "vectors": {"size": 1, "distance": "Dot"},
+                               "shard_number": shards})
     filters = Filters(has_texts=not is_protobuf)
     before = {each["id"]: each["payload"] for each in POINTS}
 
@@ -168,8 +169,8 @@ def test_flatbuffers(folder: str) -> None:
         source = pathlib.Path(folder, "request.json")
         source.write_text(json.dumps({"body_type": "DeletePoints", "body": {
             "collection": "c", "selection": {"filter": json.dumps(body["filter"])}}}))
-        subprocess.run(["flatc", "--binary", "--no-warnings", "-o", folder, "-I", ROOT, f"{ROOT}/schema/request.fbs", source],
-                       check=True)
+        subprocess.run(["flatc", "--binary", "--no-warnings", "-o", folder, "-I", ROOT,
+                        f"{ROOT}/schema/request.fbs", source], check=True)
         message, reply = source.with_suffix(".bin").read_bytes(), grape_library.Buffer()
         status = grape.lib.grape_request(grape.handle, flatbuffers_encoding, message, len(message), None, 0,
                                          ctypes.byref(reply), None)
@@ -241,17 +242,20 @@ def filled(db: grapedb.Database, *payloads: Json) -> grapedb.Collection:
 
 
 def test_mistaken_negations_are_refused(db: grapedb.Database) -> None:
-    c = filled(db, *({"zip": code, "user_id": 1, "is_active": True, "day": "01/02/2024", "meta": {"source": "a"}, "parts": [{"size": 1}]}
-                     for code in ("12345", "10115")))
+    c = filled(db, *({"zip": code, "user_id": 1, "is_active": True, "day": "01/02/2024", "meta": {"source": "a"},
+                      "parts": [{"size": 1}]} for code in ("12345", "10115")))
     own = Field("user_id") == 1
     for selected, cause in [
-            (Field("zip") != 12345, 'compared with a number.* the string "1'), (own & Field("zip").notin([12345]), "a number"),
+            (Field("zip") != 12345, 'compared with a number.* the string "1'),
+            (own & Field("zip").notin([12345]), "a number"),
             (~(Field("zip") > 1.5), "a number"), (Field("user_id") != True, "a boolean"),  # noqa: E712
-            (~(Field("day") >= "2024-01-01"), "a date"), (~Field("parts").nested(Field("size") == "1"), r"parts\[\].size"),
+            (~(Field("day") >= "2024-01-01"), "a date"),
+            (~Field("parts").nested(Field("size") == "1"), r"parts\[\].size"),
             (Field("active") != True, "'active'"),  # noqa: E712
             (Field("zpi") != "12345", "no point has a value for 'zpi'"), ((Field("a") != 1) & (Field("b") != 1), "'a'"),
             (own & (Field("userId") != 1), "did you mean user_id"), (own & Field("usre_id").is_empty(), "did you mean"),
-            (own & (Field("source") != "a"), "did you mean meta.source"), (Field("parts.size") != 1, r"mean parts\[\].size")]:
+            (own & (Field("source") != "a"), "did you mean meta.source"),
+            (Field("parts.size") != 1, r"mean parts\[\].size")]:
         with pytest.raises(grapedb.InvalidError, match=cause):
             c.delete(selected)
     assert c.count() == 2
@@ -290,7 +294,8 @@ def test_rest_refuses_members_that_were_meant_to_be_others(folder: str) -> None:
         server.fill()
         send = RestCalls(server).run
         for operation, body, hint in [
-                *((operation, {name: one}, "belong in filter") for operation in ("query_points", "scroll_points", "count_points")
+                *((operation, {name: one}, "belong in filter")
+                  for operation in ("query_points", "scroll_points", "count_points")
                   for name in ("query_filter", "scroll_filter", "filters", "where", "fliter", "Filter", "must")),
                 ("query_points", {"prefetch": {"filters": one}, "query": [1, 1]}, "belong in filter"),
                 ("query_points", {"params": {"filter": one}}, "no effect here"),
@@ -301,7 +306,8 @@ def test_rest_refuses_members_that_were_meant_to_be_others(folder: str) -> None:
                 ("upsert_points", {"points": [point | {"paylod": {"a": 1}}]}, "did you mean payload"),
                 ("upsert_points", {"points": [{"id": 9, "embedding": [1, 1]}]}, "did you mean vector"),
                 ("upsert_points", {"points": [point], "payload": {"a": 1}}, "no effect here"),
-                ("upsert_points", {"batch": {"ids": [1], "vectors": [[1, 1]], "metadatas": [{}]}}, "did you mean payloads"),
+                ("upsert_points", {"batch": {"ids": [1], "vectors": [[1, 1]], "metadatas": [{}]}},
+                 "did you mean payloads"),
                 ("delete_points", {"filter": {}, "ids": [1]}, "did you mean points"),
                 ("delete_points", {"filter": {}, "limit": 1}, "no effect here"),
                 ("clear_payload", {"points": [1], "keys": ["a"]}, "no effect here"),

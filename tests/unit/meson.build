@@ -2,7 +2,7 @@
 unit_tests = {
   'base': {'sources': files(
     'core/base/bytes_test.cc', 'core/base/cat_test.cc', 'core/base/checksum_test.cc',
-    'core/base/chunked_bitset_test.cc', 'core/base/datetime_test.cc', 'core/base/json_test.cc',
+    'core/base/datetime_test.cc', 'core/base/json_test.cc',
     'core/base/machine_test.cc', 'core/base/memory_budget_test.cc', 'core/base/radix_test.cc',
     'core/base/real_test.cc', 'core/base/status_test.cc', 'core/base/thread_pool_test.cc', 'core/base/thread_test.cc',
     'core/base/utf8_test.cc', 'core/base/math/functions_test.cc', 'core/base/system/cpu_test.cc',
@@ -15,6 +15,7 @@ unit_tests = {
   )},
   'index': {'sources': files(
     'core/index/flat_search_test.cc', 'core/index/stop_token_test.cc', 'core/index/top_k_test.cc',
+    'core/index/chunked_bitset_test.cc',
     'core/index/recall_meter_test.cc', 'core/index/vector_file_test.cc', 'core/index/vector_memory_segment_test.cc',
     'core/index/disk_rounds_test.cc', 'core/index/graph/fast_layout_test.cc', 'core/index/graph/graph_builder_test.cc',
     'core/index/graph/graph_code_test.cc', 'core/index/graph/graph_data_test.cc',

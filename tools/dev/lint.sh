@@ -1,7 +1,9 @@
 # The command lint, and the linters that do not come from Debian. Sourced by ./dev.
 
 # Installs the Python packages of the linters and of the tests, whose types mypy reads, and ESLint.
-need_python_and_eslint() {
+# clang-tidy reads the headers of FlatBuffers' compiler.
+need_linter_inputs() {
+    need_wraps flatbuffers
     need_python tests/requirements.txt
     need_python tests/differential/requirements.txt
     need_python tests/python/requirements.txt
@@ -19,7 +21,7 @@ need_python_and_eslint() {
 verb_lint() {
     need_packages "${LINT_PACKAGES[@]}"
     need_pinned_linters
-    need_python_and_eslint
+    need_linter_inputs
     if [[ $* != *--only* || $* == *clang-tidy* ]]; then
         # clang-tidy needs the compiler's flags and the generated headers, but nothing that is compiled.
         configure_test

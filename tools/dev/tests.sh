@@ -30,7 +30,7 @@ need_test_tools() {
             need_texts
             need_minio
             ;;
-        linters) need_python_and_eslint ;;
+        linters) need_linter_inputs ;;
         # Qdrant's client behaves differently if it finds fastembed.
         model) need_python tests/examples/requirements.txt python-model ;;
     esac

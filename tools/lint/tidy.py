@@ -56,6 +56,10 @@ def default_command(tree: Tree, path: str) -> Command:
     """Returns flags for a file that Meson does not compile, such as the native code for Java and Node.js."""
     flags = ["-std=c99" if path.endswith(".c") else "-std=c++20", "-I.", "-Ischema"]
     flags += [f"-I{tree.root}/{folder}" for folder in ("", "capi/include", "bindings/cpp")]
+    if path.startswith("subprojects/packagefiles/"):
+        library = f"subprojects/grape-{path.split('/')[2]}-*/*"
+        for folder in ("include", "src"):
+            flags += [f"-isystem{headers}" for headers in Path(tree.root).glob(f"{library}/{folder}")]
     if "windows" in os.path.basename(path):
         flags += ["--target=x86_64-w64-mingw32", "-D_WIN32_WINNT=0x0A00"]
         for headers in sorted(Path("/usr/lib/gcc/x86_64-w64-mingw32").glob("*-posix/include/c++")):

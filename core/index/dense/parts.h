@@ -17,8 +17,8 @@ namespace grape::index::dense {
 
 struct GraphState {
     std::shared_ptr<const graph::GraphSegment> segment;
-    uint32_t id = 0;                   // segment id in the graph's record
-    base::ChunkedBitset deleted = {};  // nodes whose vector was replaced or deleted
+    uint32_t id = 0;             // segment id in the graph's record
+    ChunkedBitset deleted = {};  // nodes whose vector was replaced or deleted
     std::shared_ptr<graph::GraphScratchPool> scratch = std::make_shared<graph::GraphScratchPool>();
     // Whether vectors arrived while it was built. They are added as soon as writes pause, so that a
     // bulk load ends with a complete graph. Not stored.

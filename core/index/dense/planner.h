@@ -26,7 +26,7 @@ struct Indexes {
     std::span<const SegmentView> segments;
     uint64_t current = 0;  // the number of vectors that can be found
     const graph::GraphSegment* graph = nullptr;
-    const base::ChunkedBitset* deleted_nodes = nullptr;
+    const ChunkedBitset* deleted_nodes = nullptr;
     const list::ListSet* partitions = nullptr;
     const list::ListSet* lists = nullptr;
     bool is_random_part = false;

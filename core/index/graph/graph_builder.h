@@ -49,7 +49,7 @@ using ScratchMaker =
 // packing may differ.
 struct GraphReuse {
     std::shared_ptr<const GraphSegment> graph;
-    base::ChunkedBitset dead;  // deleted nodes
+    ChunkedBitset dead;  // deleted nodes
 };
 
 // Counters that never decrease.

@@ -28,7 +28,7 @@ class Loader {
   public:
     Loader(const GraphSegment& old, BuiltGraph& graph) : old_(old), graph_(graph) {}
 
-    void number(const base::ChunkedBitset& dead);
+    void number(const ChunkedBitset& dead);
     Status copy();
     Status link_again(Workers& workers, const std::function<bool()>& stop);
 
@@ -46,7 +46,7 @@ class Loader {
     std::vector<std::pair<uint32_t, uint32_t>> again_;  // nodes that need new links: old, new
 };
 
-void Loader::number(const base::ChunkedBitset& dead) {
+void Loader::number(const ChunkedBitset& dead) {
     new_of_.resize(old_.linked_nodes());
     uint32_t next = 0;
     for (uint32_t node = 0; node < old_.linked_nodes(); ++node) {
@@ -132,7 +132,7 @@ Status Loader::link_again(Workers& workers, const std::function<bool()>& stop) {
 
 }  // namespace
 
-Status load_kept(const GraphSegment& old, const base::ChunkedBitset& dead, BuiltGraph& graph,
+Status load_kept(const GraphSegment& old, const ChunkedBitset& dead, BuiltGraph& graph,
                  Workers& workers, const std::function<bool()>& stop) {
     Loader loader(old, graph);
     loader.number(dead);

@@ -3,7 +3,7 @@
 // Not thread-safe: belongs to one graph build.
 #pragma once
 
-#include "core/base/chunked_bitset.h"
+#include "core/index/chunked_bitset.h"
 #include "core/index/graph/graph_builder.h"
 
 namespace grape::index::graph {
@@ -13,7 +13,7 @@ namespace grape::index::graph {
 // links than the new graph allows, gets new links, chosen from its remaining neighbours and the
 // neighbours of the deleted ones. Returns Code::corrupt if a link is out of range. After
 // Code::cancelled, it can be called again.
-base::Status load_kept(const GraphSegment& old, const base::ChunkedBitset& dead, BuiltGraph& graph,
+base::Status load_kept(const GraphSegment& old, const ChunkedBitset& dead, BuiltGraph& graph,
                        Workers& workers, const std::function<bool()>& stop);
 
 }  // namespace grape::index::graph

@@ -41,7 +41,7 @@ struct GraphQuery {
     // Linked nodes that the search does not enter, as if the graph lacked them.
     std::span<const uint32_t> avoided;
     packing::CodeUse codes;
-    const base::ChunkedBitset* deleted = nullptr;  // deleted nodes
+    const ChunkedBitset* deleted = nullptr;  // deleted nodes
     RowTest* test = nullptr;     // filter; matches() is called at most once per candidate
     bool test_is_exact = false;  // whether all rows that pass may_match() also pass matches()
     // A filtered search with codes of neighbours also stops early if it lacks results and expects

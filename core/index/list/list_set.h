@@ -82,7 +82,7 @@ class ListSet {
     std::shared_ptr<const Table> table_;
     const uint32_t* entries_ = nullptr;  // those of `table_`
     uint32_t rows_ = 0;
-    base::ChunkedBitset outdated_;  // rows that have lost their vectors since `table_` was made
+    ChunkedBitset outdated_;  // rows that have lost their vectors since `table_` was made
 };
 
 }  // namespace grape::index::list

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/base/chunked_bitset.h"
+#include "core/index/chunked_bitset.h"
 #include "core/index/sparse/sparse_layout.h"
 #include "core/index/sparse/sparse_writer.h"
 
@@ -24,7 +24,7 @@ namespace grape::index::sparse {
 struct SparseScope {
     const SparseSource& source;
     uint32_t length = 0;
-    const base::ChunkedBitset& deleted;
+    const ChunkedBitset& deleted;
 
     bool contains(uint32_t position) const { return position < length && !deleted.test(position); }
 };

@@ -7,7 +7,7 @@ namespace {
 // No file was added or removed since `marked` was copied, but segments in memory may have grown.
 void take_over(dense::IndexedVectors& now, const dense::IndexedVectors& marked, uint64_t writer) {
     now.parts() = marked.parts();
-    std::vector<std::pair<SegmentView*, base::ChunkedBitset>> changed;
+    std::vector<std::pair<SegmentView*, ChunkedBitset>> changed;
     for (SegmentView& segment : now.all) {
         const SegmentView* const same = marked.find(segment.data->id());
         if (same == nullptr) continue;

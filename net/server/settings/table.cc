@@ -211,9 +211,9 @@ Status assign_value(const Choice& kind, std::string_view text, Settings& out) {
 template <typename Type>
 Status assign_value(const Number<Type>& kind, std::string_view text, Settings& out) {
     Type number = 0;
-    const char* end = text.data() + text.size();
-    const auto [last, error] = std::from_chars(text.data(), end, number);
-    if (error == std::errc() && last == end && number >= kind.min && number <= kind.max) {
+    const auto [last, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+    const bool is_whole = error == std::errc() && last == text.data() + text.size();
+    if (is_whole && number >= kind.min && number <= kind.max) {
         out.*kind.member = number;
         return {};
     }

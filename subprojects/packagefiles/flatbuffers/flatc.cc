@@ -1,14 +1,13 @@
 // The main function of a flatc with only the generators that Grape and its tests call: --cpp,
 // --binary and --json.
 #include <flatbuffers/flatc.h>
+#include <idl_gen_binary.h>
+#include <idl_gen_cpp.h>
+#include <idl_gen_text.h>
 
 #include <cstdio>
 #include <cstdlib>
 #include <string>
-
-#include "idl_gen_binary.h"
-#include "idl_gen_cpp.h"
-#include "idl_gen_text.h"
 
 void flatbuffers::LogCompilerWarn(const std::string& warn) {
     std::fprintf(stderr, "flatc: warning: %s\n", warn.c_str());

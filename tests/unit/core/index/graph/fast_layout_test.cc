@@ -59,7 +59,7 @@ TEST(FastLayout, finds_results_behind_deleted_nodes) {
     GraphTester tester(vectors);
     // The deleted nodes form one region, which contains more and more of the queries.
     for (const uint32_t count : {300u, 1500u, 2900u}) {
-        base::ChunkedBitset deleted;
+        ChunkedBitset deleted;
         for (const Candidate& each : tester.exact(0, count))
             deleted.set(*segment->find(each.row), 1);
         std::vector<bool> live(vectors.count());

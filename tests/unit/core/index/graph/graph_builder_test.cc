@@ -185,7 +185,7 @@ TEST(GraphBuilder, goes_on_from_an_old_graph) {
     const auto old = files.open(files.write((*first)->take()), shape);
     std::mt19937_64 random(9);
     std::vector<uint8_t> gone(6000);
-    base::ChunkedBitset dead;
+    ChunkedBitset dead;
     for (uint32_t i = 0; i < 4000; ++i) {
         if (random() % 4 != 0) continue;
         gone[i] = 1;
@@ -218,7 +218,7 @@ TEST(GraphBuilder, an_old_graph_may_only_lose_nodes) {
     const TestVectors vectors = make_vectors(graph_shape(16), 2000, 10, 20);
     GraphFiles files;
     const auto old = files.open(files.write(build_graph(vectors)), vectors.shape);
-    base::ChunkedBitset dead;
+    ChunkedBitset dead;
     for (uint32_t node = 0; node < 1999; ++node) {
         dead.set(node, 1);
         if (node != 998 && node != 1998) continue;

@@ -77,7 +77,7 @@ TEST(GraphSearch, rows_that_are_known_are_compared_by_their_codes) {
     GraphFiles files;
     const auto segment = files.open(files.write(build_graph(vectors)), vectors.shape);
     std::mt19937_64 random(12);
-    base::ChunkedBitset hidden;
+    ChunkedBitset hidden;
     for (const uint32_t part : {2u, 20u, 300u, 5000u}) {
         std::vector<uint32_t> rows, nodes;
         for (uint32_t row = 0; row < 7 * 3100; ++row) {
@@ -154,7 +154,7 @@ TEST(GraphSearch, hidden_nodes_lead_on_and_are_no_answers) {
     const TestVectors vectors = make_vectors(graph_shape(16), 4000, 4);
     GraphFiles files;
     const auto segment = files.open(files.write(build_graph(vectors)), vectors.shape);
-    base::ChunkedBitset hidden;
+    ChunkedBitset hidden;
     std::vector<uint8_t> gone(vectors.count());
     std::mt19937_64 random(5);
     for (uint32_t node = 0; node < segment->count(); ++node) {
@@ -177,7 +177,7 @@ TEST(GraphSearch, finds_answers_behind_a_hidden_neighbourhood) {
     const auto segment = files.open(files.write(build_graph(vectors)), vectors.shape);
     GraphTester tester(vectors);
     for (size_t query = 0; query < vectors.queries.size(); ++query) {
-        base::ChunkedBitset hidden;
+        ChunkedBitset hidden;
         std::vector<uint8_t> gone(vectors.count());
         for (const Candidate& each : tester.exact(query, 500)) {
             gone[TestVectors::index(each.row)] = 1;

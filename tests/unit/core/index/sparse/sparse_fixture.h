@@ -97,9 +97,8 @@ inline TestSource random_source(std::mt19937_64& random, const Style& style, uin
     return source;
 }
 
-inline base::ChunkedBitset random_positions(std::mt19937_64& random, uint32_t count,
-                                            uint32_t one_in) {
-    base::ChunkedBitset out;
+inline ChunkedBitset random_positions(std::mt19937_64& random, uint32_t count, uint32_t one_in) {
+    ChunkedBitset out;
     const uint64_t writer = base::next_writer();
     for (uint32_t i = 0; i < count && one_in != 0; ++i) {
         if (random() % one_in == 0) out.set(i, writer);

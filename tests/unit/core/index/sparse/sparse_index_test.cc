@@ -58,7 +58,7 @@ void expect_answer(const base::Status& status) {
 
 // Calls every read function. Each must succeed or return Code::corrupt.
 void use(const SparseIndex& index, const TestSource& source) {
-    const base::ChunkedBitset deleted;
+    const ChunkedBitset deleted;
     const SparseScope scope{source, static_cast<uint32_t>(source.vectors.size()), deleted};
     const TestVector query = to_vector({{0, 1.0F}, {1, 0.5F}, {3, -1.0F}, {UINT32_MAX, 2.0F}});
     DivisibleRows test(2);

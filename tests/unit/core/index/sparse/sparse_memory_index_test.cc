@@ -13,7 +13,7 @@ constexpr uint32_t kRange = SparseMemoryIndex::kRangePositions;
 
 void search_once(SparseMemoryIndex& index, const TestSource& source, uint32_t length,
                  std::mt19937_64& random, const Style& style) {
-    const base::ChunkedBitset deleted = random_positions(random, length, random() % 2 * 5);
+    const ChunkedBitset deleted = random_positions(random, length, random() % 2 * 5);
     const SparseScope scope{source, length, deleted};
     const TestVector query = random_vector(random, style);
     const RowNumbers order;
@@ -58,7 +58,7 @@ TEST(SparseMemoryIndex, counts_all_vectors) {
         source.vectors.push_back(to_vector({{i % 2, 1.0F}, {UINT32_MAX, 2.0F}}));
     }
     SparseMemoryIndex index;
-    base::ChunkedBitset deleted;
+    ChunkedBitset deleted;
     const std::vector<uint32_t> indices = {0, 1, 7, UINT32_MAX};
     for (int round = 0; round < 4; ++round) {
         std::vector<uint64_t> counts(4);

@@ -49,7 +49,7 @@ void run(uint64_t seed, const Style& style, uint32_t count, int queries) {
     EXPECT_EQ((*index)->end(), count);
     EXPECT_TRUE((*index)->verify(source).ok());
     for (const uint32_t deleted_one_in : {0u, 3u}) {
-        const base::ChunkedBitset deleted = random_positions(random, count, deleted_one_in);
+        const ChunkedBitset deleted = random_positions(random, count, deleted_one_in);
         for (int i = 0; i < queries && !testing::Test::HasFatalFailure(); ++i) {
             const bool shorter = random() % 4 == 0;
             const uint32_t length = shorter ? count - static_cast<uint32_t>(random() % 100) : count;
@@ -97,7 +97,7 @@ TEST(SparseModel, extreme_values) {
         const TestSection section = files.write(source);
         const auto index = SparseIndex::open(section.blob, section.location, 0);
         ASSERT_TRUE(index.ok());
-        const base::ChunkedBitset deleted;
+        const ChunkedBitset deleted;
         const SparseScope scope{source, 100, deleted};
         const RowNumbers order;
         TopK top(5, order);

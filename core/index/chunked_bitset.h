@@ -1,8 +1,8 @@
 // ChunkedBitset: a set of 32-bit numbers with cheap copies. Copies share chunks of 32,768 bits;
 // changing a set copies only the chunk that changes. Empty chunks take no memory.
 // Invariants: after a set is copied, changes to either copy use a new `writer` number (see
-// radix.h). With the old number, they would change both copies. Not thread-safe: several threads
-// may read a set only while no thread changes it. Different copies can be used by different
+// base/radix.h). With the old number, they would change both copies. Not thread-safe: several
+// threads may read a set only while no thread changes it. Different copies can be used by different
 // threads.
 #pragma once
 
@@ -11,7 +11,7 @@
 #include <memory>
 #include <vector>
 
-namespace grape::base {
+namespace grape::index {
 
 class ChunkedBitset {
   public:
@@ -61,4 +61,4 @@ class ChunkedBitset {
     uint32_t count_ = 0;
 };
 
-}  // namespace grape::base
+}  // namespace grape::index

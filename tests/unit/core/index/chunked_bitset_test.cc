@@ -1,4 +1,4 @@
-#include "core/base/chunked_bitset.h"
+#include "core/index/chunked_bitset.h"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 
 #include "core/base/radix.h"
 
-namespace grape::base {
+namespace grape::index {
 namespace {
 
 TEST(ChunkedBitset, is_empty_at_first) {
@@ -20,11 +20,11 @@ TEST(ChunkedBitset, is_empty_at_first) {
 
 TEST(ChunkedBitset, counts_each_bit_once) {
     ChunkedBitset bits;
-    const uint64_t edit = next_writer();
+    const uint64_t edit = base::next_writer();
     for (const uint32_t bit : {0u, 63u, 64u, 32767u, 32768u, 1'000'000u}) {
         EXPECT_TRUE(bits.set(bit, edit));
         EXPECT_FALSE(bits.set(bit, edit));
-        EXPECT_FALSE(bits.set(bit, next_writer()));
+        EXPECT_FALSE(bits.set(bit, base::next_writer()));
         EXPECT_TRUE(bits.test(bit));
     }
     EXPECT_EQ(bits.count(), 6u);
@@ -39,7 +39,7 @@ TEST(ChunkedBitset, every_version_stays_as_it_was) {
         std::vector<std::pair<ChunkedBitset, std::set<uint32_t>>> versions(1);
         for (int round = 0; round < 20; ++round) {
             auto [bits, expected] = versions[random() % versions.size()];
-            const uint64_t edit = next_writer();
+            const uint64_t edit = base::next_writer();
             for (int i = 0; i < 50; ++i) {
                 const auto bit = static_cast<uint32_t>(random() % 100'000);
                 ASSERT_EQ(bits.set(bit, edit), expected.insert(bit).second);
@@ -57,4 +57,4 @@ TEST(ChunkedBitset, every_version_stays_as_it_was) {
 }
 
 }  // namespace
-}  // namespace grape::base
+}  // namespace grape::index
