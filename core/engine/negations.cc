@@ -137,6 +137,11 @@ struct FilteredWrite {
     // again, finds none that has them.
     std::set<std::string> changed_keys = {};
     bool replaces_payloads = false;
+
+    Status refuse(const std::string& problem) const {
+        return Status::make_invalid(field, ": ", problem)
+            .because(base::Reason::filter_without_value);
+    }
 };
 
 class NegationCheck {
@@ -210,10 +215,11 @@ class NegationCheck {
         if (payload_has(stored, fitting)) return {};
         GRAPE_ASSIGN(const bool fits, exists(fitting));
         if (fits) return {};
-        return refuse(base::cat("'", path.to_string(), "' is compared with ", types.type_name(),
-                                ", but no point has one there, so the negation excludes no point; "
-                                "one has ",
-                                describe_value(stored, path)));
+        return write_.refuse(
+            base::cat("'", path.to_string(), "' is compared with ", types.type_name(),
+                      ", but no point has one there, so the negation excludes no point; "
+                      "one has ",
+                      describe_value(stored, path)));
     }
 
     Status check_name(const payload::JsonPath& path) {
@@ -231,8 +237,8 @@ class NegationCheck {
         if (similar == sampled_paths_.end()) return {};
         GRAPE_ASSIGN(const bool is_field, is_known(path));
         if (is_field) return {};
-        return refuse(base::cat("no point has a value for '", typed, "'; did you mean ", *similar,
-                                "? If not, create an index of the field first"));
+        return write_.refuse(base::cat("no point has a value for '", typed, "'; did you mean ",
+                                       *similar, "? If not, create an index of the field first"));
     }
 
     // As `active` and `is_active` do.
@@ -266,14 +272,10 @@ class NegationCheck {
             if (is_field || sampled_paths_.contains(text)) missing.erase(text);
         }
         if (missing.empty() || !matches_all()) return {};
-        return refuse(base::cat("no point has a value for '", *missing.begin(),
-                                "', so all points match; if the name is right, create an index of "
-                                "the field first"));
-    }
-
-    Status refuse(const std::string& problem) const {
-        return Status::make_invalid(write_.field, ": ", problem)
-            .because(base::Reason::filter_without_value);
+        return write_.refuse(
+            base::cat("no point has a value for '", *missing.begin(),
+                      "', so all points match; if the name is right, create an index of "
+                      "the field first"));
     }
 
     const FilteredWrite& write_;
@@ -324,6 +326,24 @@ std::map<std::string, Compared> negations_in(const query::Filter& filter) {
     return out;
 }
 
+// Refuses a negated `has_vector` with a name that the collection lacks.
+Status check_vector_names(const FilteredWrite& write, const OwnRead& read) {
+    std::set<std::string> names;
+    request::matches_all_if(*write.filter, [&names](const request::Leaf& leaf) {
+        const auto* vector = std::get_if<query::HasVector>(&leaf.condition);
+        if (vector != nullptr && leaf.is_negated) names.insert(vector->name);
+        return false;
+    });
+    if (names.empty()) return {};
+    GRAPE_ASSIGN(const reply::ReplyBody info, read(request::GetCollection{write.collection}));
+    const request::CollectionConfig& config = std::get<reply::CollectionInfo>(info).config;
+    for (const auto& each : config.vectors) names.erase(each.name);
+    for (const auto& each : config.sparse_vectors) names.erase(each.name);
+    if (names.empty()) return {};
+    return write.refuse(base::cat("the collection has no vector ", request::quoted(*names.begin()),
+                                  ", so the negation excludes no point"));
+}
+
 void add_written_payloads(const write::OperationRef& operation, std::vector<std::string>& out) {
     const auto add = [&out](const auto* each) {
         if constexpr (requires { each->points; }) {
@@ -357,6 +377,7 @@ Status check_negations(const request::Request& request, const OwnRead& read) {
         const std::string path = write::operation_path(is_batch, i);
         const FilteredWrite filtered = std::visit(
             [&path](const auto* each) { return filtered_write_of(*each, path); }, operations[i]);
+        GRAPE_TRY(check_vector_names(filtered, read));
         const std::map<std::string, Compared> negations = negations_in(*filtered.filter);
         if (negations.empty()) continue;
         for (; added <= i; ++added) add_written_payloads(operations[added], written);

@@ -178,8 +178,7 @@ class ReachFinder {
     Reach of_condition(const query::Condition& condition, bool is_negated, const FieldPath& at) {
         if (const auto* inner = std::get_if<query::SubFilter>(&condition))
             return of_filter(*inner->filter, is_negated, at);
-        const auto* nested = std::get_if<query::Nested>(&condition);
-        if (nested != nullptr && !nested->filter->empty())
+        if (const auto* nested = std::get_if<query::Nested>(&condition))
             return of_nested(*nested, is_negated, FieldPath(at, "nested"));
         const query::MatchText* words = words_of_condition(condition);
         if (is_negated && words != nullptr && !has_word_character(words->text)) {

@@ -254,7 +254,7 @@ class Session:
         try:
             self.grape("delete_vectors", collection_name=NAME, vector=[], filter=tree)
         except Refused as refused:
-            if not re.search("has no value|matches all points|no point has", refused.message):
+            if not re.search("has no (value|vector)|matches all points|no point has", refused.message):
                 raise
             return False
         return True

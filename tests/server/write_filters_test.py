@@ -44,7 +44,7 @@ EMPTY: list[Any] = [
     *({"key": "n", kind: bounds} for kind in ("range", "values_count") for bounds in ({}, {"lt": None})),
     *({"key": "name", "match": {kind: ""}} for kind in ("text", "text_any", "phrase", "prefix", "substring")),
     *({"nested": {"key": "parts", "filter": inner}}
-      for inner in ({"should": []}, {"must": []}, {"must_not": [{"key": "size", "match": {"any": []}}]}))]
+      for inner in ({}, {"should": []}, {"must": []}, {"must_not": [{"key": "size", "match": {"any": []}}]}))]
 STATED_TEXTS: list[tuple[Any, set[int]]] = [("n not in (2, 3)", {0, 1, 4, 5, 6, 7}), ("name starts with w0", {0, 3, 6})]
 EMPTY_TEXTS = ["name starts with ''", "name not contains ''", "n not in ()", ""]
 
@@ -117,8 +117,10 @@ def check_api(send: Send, write: Send | None = None, *, rounds: int = 150, kinds
         selected, allowed = filters.filter(0)
         beside = {clause: filters.rng.choice([[], None]) for clause in ("must", "should", "must_not")}
         assert changed_by(beside | selected) == allowed, beside | selected
-    for mistaken in ({"key": "n", "match": {"value": "3"}}, {"key": "Name", "match": {"value": "w0 tree"}}):
+    for mistaken in ({"key": "n", "match": {"value": "3"}}, {"key": "Name", "match": {"value": "w0 tree"}},
+                     {"has_vector": "image"}):
         assert changed_by({"must_not": [mistaken]}) is None, mistaken
+    assert changed_by({"must_not": [{"has_vector": ""}]}) == set()
 
 
 def refusing(call: Send) -> Send:

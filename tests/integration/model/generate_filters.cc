@@ -14,11 +14,11 @@ bool negates_field(const query::Filter& filter) {
     bool out = false;
     request::matches_all_if(filter, [&out](const request::Leaf& leaf) {
         const auto* field = std::get_if<query::FieldCondition>(&leaf.condition);
-        out |= field != nullptr
-                   ? leaf.is_negated || std::holds_alternative<query::MatchExcept>(field->check) ||
-                         std::holds_alternative<query::ValuesCount>(field->check)
-                   : std::holds_alternative<query::IsEmpty>(leaf.condition) ||
-                         std::holds_alternative<query::IsNull>(leaf.condition);
+        out |= leaf.is_negated && !std::holds_alternative<query::HasId>(leaf.condition);
+        out |= std::holds_alternative<query::IsEmpty>(leaf.condition) ||
+               std::holds_alternative<query::IsNull>(leaf.condition);
+        out |= field != nullptr && (std::holds_alternative<query::MatchExcept>(field->check) ||
+                                    std::holds_alternative<query::ValuesCount>(field->check));
         return false;
     });
     return out;
