@@ -32,6 +32,8 @@ enum : uint32_t {
     kLocations,
     kSpelling = kTextAt  // a UUID has no text
 };
+// The kind of a UUID with a spelling. The other kinds are those of IdKind.
+constexpr uint64_t kSpeltUuid = 4;
 
 size_t align_up(size_t size) {
     return (size + kAlignment - 1) / kAlignment * kAlignment;
@@ -41,7 +43,8 @@ uint32_t column_count(size_t vectors) {
     return static_cast<uint32_t>(kLocations + 2 * vectors);
 }
 
-// The numbers of one column in a chunk. Rows without a number get the field 0.
+// The numbers of one column in a chunk. Rows without a number get the field 0, so their value
+// is arbitrary.
 class ColumnValues {
   public:
     void add(uint32_t place, uint64_t value) { values_.emplace_back(place, value); }
@@ -79,14 +82,14 @@ class ColumnValues {
 void add_row(const RowLeaf& leaf, uint32_t slot, uint32_t place, std::span<ColumnValues> columns,
              std::string& strings) {
     const payload::PointId& id = leaf.ids[slot];
-    columns[kIdKind].add(place, static_cast<uint64_t>(id.kind()));
+    columns[kIdKind].add(place, id.spelling() != 0 ? kSpeltUuid : static_cast<uint64_t>(id.kind()));
     if (id.kind() == IdKind::number) {
         columns[kIdHigh].add(place, id.as_number());
     } else if (id.kind() == IdKind::uuid) {
         const payload::UuidBytes uuid = id.as_uuid();
         columns[kIdHigh].add(place, base::load_be<uint64_t>(uuid.data()));
         columns[kIdLow].add(place, base::load_be<uint64_t>(uuid.data() + 8));
-        columns[kSpelling].add(place, id.spelling());
+        if (id.spelling() != 0) columns[kSpelling].add(place, id.spelling());
     } else {
         columns[kTextSize].add(place, id.as_string().size());
         columns[kTextAt].add(place, strings.size());
@@ -166,7 +169,7 @@ bool has_sound_ids(const RowFile::Chunk& chunk) {
     for (uint32_t place = 0; place < chunk.rows; ++place) {
         const uint8_t* const record = chunk.records + size_t{place} * chunk.record_bytes;
         const uint64_t kind = kinds.at(record, place);
-        if (kind < kString) continue;
+        if (kind < kString || kind == kSpeltUuid) continue;
         const uint64_t at = chunk.columns[kTextAt].at(record, place);
         const uint64_t size = chunk.columns[kTextSize].at(record, place);
         if (kind != kString || at > chunk.string_bytes || size > chunk.string_bytes - at ||
@@ -314,8 +317,10 @@ payload::PointId RowFiles::id(uint32_t row) const {
     if (found.part == nullptr) return {};
     const auto kind = static_cast<IdKind>(found[kIdKind]);
     if (kind == IdKind::number) return payload::PointId::number(found[kIdHigh]);
-    if (kind == IdKind::uuid)
-        return payload::PointId::uuid_of_halves(found[kIdHigh], found[kIdLow], found[kSpelling]);
+    if (kind != IdKind::string) {
+        return payload::PointId::uuid_of_halves(found[kIdHigh], found[kIdLow],
+                                                kind == IdKind::uuid ? 0 : found[kSpelling]);
+    }
     std::string key(1, static_cast<char>(kind));
     key.append(found.part->strings + found[kTextAt], static_cast<size_t>(found[kTextSize]));
     // This cannot fail: open() verified the record.

@@ -18,9 +18,8 @@ const std::vector<uint32_t> kVectorIds = {3, 8};
 payload::PointId random_id(std::mt19937_64& random) {
     if (random() % 3 == 0) return payload::PointId::number(random());
     if (random() % 2 == 0) {
-        payload::UuidBytes bytes;
-        for (uint8_t& byte : bytes) byte = static_cast<uint8_t>(random());
-        return payload::PointId::uuid(bytes);
+        const uint64_t high = random(), low = random();
+        return payload::PointId::uuid_of_halves(high, low, random() % 4);
     }
     std::string text;
     for (uint64_t i = 0, size = 1 + random() % 255; i < size; ++i) {
@@ -52,6 +51,7 @@ void expect_equal(const RowTable& found, const RowTable& expected) {
     for (uint32_t row = 0; row < expected.high(); ++row) {
         ASSERT_EQ(found.alive(row), expected.alive(row)) << row;
         ASSERT_EQ(found.id(row), expected.id(row)) << row;
+        ASSERT_EQ(found.id(row).spelling(), expected.id(row).spelling()) << row;
         for (uint32_t v = 0; v < kVectors; ++v) {
             ASSERT_EQ(found.location(row, v), expected.location(row, v)) << row;
         }
@@ -275,7 +275,7 @@ TEST_F(RowFileTest, refuses_ids_that_are_none) {
         return RowFile::open(write_raw(damaged)).status().code();
     };
     EXPECT_EQ(code_of([](std::string&) {}), Code::ok);
-    EXPECT_EQ(code_of([](std::string& s) { s[kRecords] = 4; }), Code::corrupt);
+    EXPECT_EQ(code_of([](std::string& s) { s[kRecords] = 5; }), Code::corrupt);
     EXPECT_EQ(code_of([](std::string& s) { s[kStrings] = '\xff'; }), Code::corrupt);
     EXPECT_EQ(code_of([](std::string& s) { s[kRecords + kRecord + 1] = 0; }), Code::corrupt);
     EXPECT_EQ(code_of([](std::string& s) { s[kRecords + kRecord + 1] = 9; }), Code::corrupt);
