@@ -1,4 +1,4 @@
-"""Runs the commands of docs/cluster.md. Only the names of the machines and the directory are replaced."""
+"""Runs the commands of docs/cluster.md. Only the addresses of the machines and the directory are replaced."""
 
 import os
 import random
@@ -33,8 +33,9 @@ class PageCluster(Cluster):
     def launch(self, number, folder, options, settings):
         """Ignores the arguments of other tests. The variables give each node its own address, like a machine."""
         script = self.with_addresses(BOOTSTRAP if number <= self.size else JOIN)
+        script = script.replace("0.0.0.0", self.address(number))
         script = script.replace("grape-server", "exec grape-server").replace("/var/lib/grape/node", f"{folder}/db")
-        variables = {**self.environment, "GRAPE__SERVICE__HOST": self.address(number), "GRAPE__LOGGER__FORMAT": "json",
+        variables = {**self.environment, "GRAPE__LOGGER__FORMAT": "json",
                      "GRAPE__CLUSTER__P2P__HOST": self.address(number), "GRAPE__CLUSTER__REBALANCE": "false"}
         command = ["env", "-C", self.folder, *map("=".join, variables.items()), "bash", "-c", script]
         node = Server(folder, command=command, host=self.address(number))

@@ -44,7 +44,7 @@ class Systems(unittest.TestCase):
         self.check_with_zig("x86-linux-musl", "_web")
 
     def test_macos(self):
-        self.check_with_zig("aarch64-macos.13.3", "_posix", "_none")
+        self.check_with_zig("aarch64-macos.13.3", "_posix", "socket_none")
 
     def test_musl_on_32_bit_arm(self):
         self.check_with_zig("arm-linux-musleabihf", "_posix", "_linux")

@@ -96,7 +96,7 @@ def aliases_hints_and_zero_vectors(folder):
         alias = m.CreateAlias(collection_name="c", alias_name="c:prod")
         client.update_collection_aliases([m.CreateAliasOperation(create_alias=alias)])
         client.upsert("c:prod", [m.PointStruct(id=1, vector=[0, 0], payload={"old": 1})])
-        change = m.SetPayload(points=[1], payload={"new": 2}, key="ignored")
+        change = m.SetPayload(points=[1], payload={"new": 2})
         client.batch_update_points("c:prod", [m.OverwritePayloadOperation(overwrite_payload=change)])
         hint = m.SearchParams(acorn=m.AcornSearchParams(enable=True, max_selectivity=0.5))
         [point] = client.query_points("c:prod", [-1, -1], search_params=hint).points
@@ -194,9 +194,10 @@ def reads_need_a_tenant(folder):
                                   ({"must": [{"key": "t", "match": {"any": ["a"]}}]}, 200),
                                   ({"must": [{"key": "t", "match": {"except": ["a"]}}]}, 400),
                                   ({"must": [{"key": "n", "match": {"value": 1}}]}, 400)]:
-            body = {"filter": condition, "key": "n", "group_by": "n", "searches": [{"filter": condition}]}
+            one_read = {"filter": condition, "key": "n", "group_by": "n"}
             for path in ("facet", "points/scroll", "points/count", "points/query", "points/query/batch",
                          "points/query/groups", "points/search/matrix/pairs"):
+                body = {"searches": [{"filter": condition}]} if path.endswith("batch") else one_read
                 reply = server.send("POST", f"/collections/c/{path}", body)
                 assert reply.status == status, (path, condition, reply)
         assert server.send("GET", "/collections/c/points/1").result["id"] == 1

@@ -186,6 +186,7 @@ def a_suspended_server_is_left_for_the_next_address(folder):
             count = db.collection("c").count()
             used = first if count == 1 else second
             used.process.send_signal(signal.SIGSTOP)
+            os.waitpid(used.process.pid, os.WUNTRACED)  # its threads may answer until then
             try:
                 assert db.collection("c").count() == 3 - count
             finally:
