@@ -1,5 +1,6 @@
 // Exact search: scores all vectors in a list of segments, except deleted ones. Several queries can
-// share one scan; each block is then scored for all of them while it is in the cache. A query uses
+// share one scan; each block is then scored for all of them while it is in the cache, and a Screen
+// leaves out most pairs if the queries are many. A query uses
 // one result heap for all segments, so that results from one segment limit what the next one can
 // add.
 //
@@ -39,6 +40,10 @@ base::Status flat_search(std::span<const SegmentView> segments, const FlatShape&
 // Scores the unindexed vectors of one segment at positions [first, end).
 base::Status search_unindexed(const SegmentView& segment, uint32_t first, uint32_t end,
                               const FlatShape& shape, const FlatQuery& query);
+// Scores a list of rows. `vector_of` returns a block whose `vectors` is null if the row has none.
+using VectorOfRow = std::function<base::Result<VectorBlock>(uint32_t row)>;
+base::Status flat_search(std::span<const uint32_t> rows, const VectorOfRow& vector_of,
+                         const FlatShape& shape, std::span<const FlatQuery> queries);
 
 // Fetches the vectors into the cache, except null ones. About 16 at once are fastest.
 void prefetch_vectors(std::span<const uint8_t* const> vectors, size_t bytes);

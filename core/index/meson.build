@@ -10,7 +10,8 @@ graph_sources = files(
 list_sources = files(
   'field/check/column_check.cc',
   'field/packed/packed_block.cc',
-  'flat_search.cc', 'max_sim.cc', 'stop_token.cc', 'top_k.cc', 'vector_file.cc', 'vector_memory_segment.cc',
+  'flat_search.cc', 'max_sim.cc', 'screen.cc', 'stop_token.cc', 'top_k.cc', 'vector_file.cc',
+  'vector_memory_segment.cc',
   'vector_segment.cc', 'workers.cc', 'list/candidates.cc', 'list/centres.cc', 'list/code_list.cc',
   'list/list_builder.cc', 'list/list_file.cc', 'list/list_scanner.cc', 'list/list_search.cc', 'list/list_set.cc',
   'list/partition_measure.cc', 'list/partition_search.cc', 'list/token_measure.cc', 'list/token_search.cc',

@@ -18,39 +18,37 @@ index::dense::Query query_of(const Nearest& query) {
             query.effort};
 }
 
-// A query and its results.
-class Search {
-  public:
-    // A huge limit must not make the heap larger than the number of vectors.
-    Search(const SearchSpace& space, const Nearest& query, uint64_t current)
-        : space_(space),
-          query_(query),
-          top_(static_cast<size_t>(std::min(query.limit, current)), space.shard) {
-        if (!query.score_threshold) return;
+// A huge limit must not make the heap larger than the number of vectors.
+index::TopK heap_of(const SearchSpace& space, const Nearest& query, uint64_t current) {
+    index::TopK top(static_cast<size_t>(std::min(query.limit, current)), space.shard);
+    if (query.score_threshold) {
         const float key = index::key_of_score(*query.score_threshold, space.shape.distance);
-        top_.limit_bound(std::nextafter(key, -kInfinity));
+        top.limit_bound(std::nextafter(key, -kInfinity));
     }
+    return top;
+}
 
-    // Returns false if the caller must scan all segments.
-    base::Result<bool> try_alone() {
-        index::dense::Source source = source_of(space_);
-        base::Result<bool> found = index::dense::search(source, query_of(query_), top_);
-        if (source.has_met_damage) space_.on_need(SearchSpace::Need::repair);
-        return found;
-    }
-    index::FlatQuery flat() {
-        return {query_.vector.data(), &top_, query_.filter, space_.shard.stop()};
-    }
-    base::Result<std::vector<Hit>> hits() {
-        if (query_.filter != nullptr) GRAPE_TRY(query_.filter->status());
-        return take_hits(top_, space_.shape.distance);
-    }
+// Calls search(source), and reports the damage that it has met.
+template <typename Search>
+auto search_indexes(const SearchSpace& space, const Search& search) {
+    index::dense::Source source = source_of(space);
+    auto out = search(source);
+    if (source.has_met_damage) space.on_need(SearchSpace::Need::repair);
+    return out;
+}
 
-  private:
-    const SearchSpace& space_;
-    const Nearest& query_;
-    index::TopK top_;
-};
+// Returns false if the caller must scan all segments.
+base::Result<bool> try_indexes(const SearchSpace& space, const Nearest& query, index::TopK& top) {
+    return search_indexes(space, [&](index::dense::Source& source) {
+        return index::dense::search(source, query_of(query), top);
+    });
+}
+
+base::Result<std::vector<Hit>> hits_of(const SearchSpace& space, const Nearest& query,
+                                       index::TopK& top) {
+    if (query.filter != nullptr) GRAPE_TRY(query.filter->status());
+    return take_hits(top, space.shape.distance);
+}
 
 // Tells the watch of the space how long some searches have taken.
 class WatchedTime {
@@ -88,45 +86,47 @@ index::dense::Way way_of(const SearchSpace& space, const Nearest& query) {
 
 base::Result<std::optional<std::vector<Hit>>> run_multi(const SearchSpace& space,
                                                         const Nearest& query) {
-    Search search(space, query, space.current());
-    GRAPE_ASSIGN(const bool answered, search.try_alone());
+    index::TopK top = heap_of(space, query, space.current());
+    GRAPE_ASSIGN(const bool answered, try_indexes(space, query, top));
     std::optional<std::vector<Hit>> hits;
     if (answered) {
-        GRAPE_ASSIGN(hits, search.hits());
+        GRAPE_ASSIGN(hits, hits_of(space, query, top));
     }
     return hits;
 }
 
 base::Result<std::vector<Hit>> run_nearest(const SearchSpace& space, const Nearest& query) {
     const WatchedTime time(space, {&query, 1});
-    Search search(space, query, space.current());
-    GRAPE_ASSIGN(const bool answered, search.try_alone());
+    index::TopK top = heap_of(space, query, space.current());
+    GRAPE_ASSIGN(const bool answered, try_indexes(space, query, top));
     if (!answered) {
-        const index::FlatQuery scan = search.flat();
+        const index::FlatQuery scan{query.vector.data(), &top, query.filter, space.shard.stop()};
         GRAPE_TRY(index::flat_search(space.vectors.all, space.shape, std::span(&scan, 1)));
     }
     time.finish();
-    return search.hits();
+    return hits_of(space, query, top);
 }
 
 base::Result<std::vector<std::vector<Hit>>> run_nearest(const SearchSpace& space,
                                                         std::span<const Nearest> queries) {
     const WatchedTime time(space, queries);
     const uint64_t current = space.current();
-    std::vector<Search> searches;
-    searches.reserve(queries.size());
-    std::vector<index::FlatQuery> scans;
+    std::vector<index::dense::Query> asked;
+    std::vector<index::TopK> tops;
+    asked.reserve(queries.size());
+    tops.reserve(queries.size());
     for (const Nearest& query : queries) {
-        Search& search = searches.emplace_back(space, query, current);
-        GRAPE_ASSIGN(const bool answered, search.try_alone());
-        if (!answered) scans.push_back(search.flat());
+        asked.push_back(query_of(query));
+        tops.push_back(heap_of(space, query, current));
     }
-    if (!scans.empty()) GRAPE_TRY(index::flat_search(space.vectors.all, space.shape, scans));
+    GRAPE_TRY(search_indexes(space, [&](index::dense::Source& source) {
+        return index::dense::search_batch(source, asked, tops);
+    }));
     time.finish();
     std::vector<std::vector<Hit>> out;
-    out.reserve(searches.size());
-    for (Search& search : searches) {
-        GRAPE_ASSIGN(out.emplace_back(), search.hits());
+    out.reserve(queries.size());
+    for (size_t i = 0; i < queries.size(); ++i) {
+        GRAPE_ASSIGN(out.emplace_back(), hits_of(space, queries[i], tops[i]));
     }
     return out;
 }

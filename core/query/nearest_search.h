@@ -63,8 +63,8 @@ index::dense::Way way_of(const SearchSpace& space, const Nearest& query);
 base::Result<std::optional<std::vector<Hit>>> run_multi(const SearchSpace& space,
                                                         const Nearest& query);
 
-// Returns the hits of each query, best first and then by id. The queries that no index answers
-// share one scan of all segments.
+// Returns the hits of each query, best first and then by id. Exact ways are shared, as
+// index::dense::search_batch() describes.
 //
 // Without a score threshold, a query returns as many hits as it asks for if enough points match.
 base::Result<std::vector<std::vector<Hit>>> run_nearest(const SearchSpace& space,

@@ -59,13 +59,18 @@ const BuiltTarget& fastest_target() {
     return *built;
 }
 
+const BuiltTarget* built_target(Target target) {
+    const BuiltTarget* const built = std::ranges::find(kBuiltTargets, target, &BuiltTarget::target);
+    return built != std::end(kBuiltTargets) && can_run(target) ? built : nullptr;
+}
+
 // Returns null if `type` or `distance` is not a valid enum value.
 ScoreBlock kernel_of(const BuiltTarget& built, Datatype type, Distance distance) {
     if (is_packed(type)) return nullptr;
     const int row = type == Datatype::i8 ? kDatatypeCount - 1 : static_cast<int>(type) - 1;
     const int column = static_cast<int>(distance) - 1;
     if (row < 0 || row >= kDatatypeCount || column < 0 || column >= kDistanceCount) return nullptr;
-    return (*built.kernels)[row][column];
+    return built.kernels->scores[row][column];
 }
 
 [[gnu::noinline]] void score_unpacked(const void* query, const void* rows, size_t stride_bytes,
@@ -112,10 +117,13 @@ ScoreBlock score_block(Datatype type, Distance distance) {
 }
 
 ScoreBlock score_block_for(Target target, Datatype type, Distance distance) {
-    for (const BuiltTarget& built : kBuiltTargets) {
-        if (built.target == target && can_run(target)) return kernel_of(built, type, distance);
-    }
-    return nullptr;
+    const BuiltTarget* const built = built_target(target);
+    return built == nullptr ? nullptr : kernel_of(*built, type, distance);
+}
+
+const ScreenKernels* screen_kernels_for(Target target) {
+    const BuiltTarget* const built = built_target(target);
+    return built == nullptr ? nullptr : built->kernels->screen;
 }
 
 const char* target_name(Target target) {

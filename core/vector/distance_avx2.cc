@@ -72,6 +72,21 @@ struct Avx2 {
         const __m128i sum = _mm_add_epi32(sums2, _mm_shuffle_epi32(sums2, 0xB1));
         return static_cast<uint32_t>(_mm_cvtsi128_si32(sum));
     }
+
+    using WordSums = int32_t __attribute__((vector_size(32)));
+    static void store_words(Floats values, int16_t* to) {
+        const __m256i whole = _mm256_cvtps_epi32(values);
+        _mm_storeu_si128(
+            reinterpret_cast<__m128i_u*>(to),
+            _mm_packs_epi32(_mm256_castsi256_si128(whole), _mm256_extracti128_si256(whole, 1)));
+    }
+    static WordSums add_words(WordSums sums, Bytes a, int32_t two) {
+        return sums + reinterpret_cast<WordSums>(_mm256_madd_epi16(a, _mm256_set1_epi32(two)));
+    }
+    static Floats to_floats(WordSums sums) { return __builtin_convertvector(sums, Floats); }
+    static uint32_t at_most(Floats a, Floats b) {
+        return static_cast<uint32_t>(_mm256_movemask_ps(_mm256_cmp_ps(a, b, _CMP_LE_OQ)));
+    }
 };
 
 }  // namespace

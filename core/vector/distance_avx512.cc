@@ -69,6 +69,17 @@ struct Avx512 {
         const __m128i sum = _mm_add_epi32(sums2, _mm_shuffle_epi32(sums2, 0xB1));
         return static_cast<uint32_t>(_mm_cvtsi128_si32(sum));
     }
+
+    using WordSums = int32_t __attribute__((vector_size(64)));
+    static void store_words(Floats values, int16_t* to) {
+        _mm256_storeu_si256(reinterpret_cast<__m256i_u*>(to),
+                            _mm512_cvtepi32_epi16(_mm512_cvtps_epi32(values)));
+    }
+    static WordSums add_words(WordSums sums, Bytes a, int32_t two) {
+        return sums + reinterpret_cast<WordSums>(_mm512_madd_epi16(a, _mm512_set1_epi32(two)));
+    }
+    static Floats to_floats(WordSums sums) { return __builtin_convertvector(sums, Floats); }
+    static uint32_t at_most(Floats a, Floats b) { return _mm512_cmp_ps_mask(a, b, _CMP_LE_OQ); }
 };
 
 }  // namespace

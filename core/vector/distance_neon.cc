@@ -58,6 +58,26 @@ struct Neon {
         return vpadalq_u16(sums, vpaddlq_u8(vabdq_u8(a, b)));
     }
     static uint32_t total(Counts sums) { return vaddvq_u32(sums); }
+
+    // The two products of a pair are added at the end.
+    struct WordSums {
+        int32x4_t low, high;
+    };
+    static void store_words(Floats values, int16_t* to) {
+        vst1_s16(to, vmovn_s32(vcvtnq_s32_f32(values)));
+    }
+    static WordSums add_words(WordSums sums, Bytes a, int32_t two) {
+        const int16x8_t pairs = vreinterpretq_s16_u8(a),
+                        other = vreinterpretq_s16_s32(vdupq_n_s32(two));
+        return {vmlal_s16(sums.low, vget_low_s16(pairs), vget_low_s16(other)),
+                vmlal_high_s16(sums.high, pairs, other)};
+    }
+    static Floats to_floats(WordSums sums) {
+        return vcvtq_f32_s32(vpaddq_s32(sums.low, sums.high));
+    }
+    static uint32_t at_most(Floats a, Floats b) {
+        return vaddvq_u32(vandq_u32(vcleq_f32(a, b), uint32x4_t{1, 2, 4, 8}));
+    }
 };
 
 }  // namespace

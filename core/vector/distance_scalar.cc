@@ -152,13 +152,16 @@ float wide_euclid(const uint8_t* query, const uint8_t* row, size_t element_bytes
 }
 
 const KernelTable scalar_kernels = {
-    {score_floats<F32, product, within_one>, score_floats<F32, product, as_is>,
-     score_floats<F32, square, root>, score_floats<F32, difference, as_is>},
-    {score_floats<F16, product, within_one>, score_floats<F16, product, as_is>,
-     score_floats<F16, square, root>, score_floats<F16, difference, as_is>},
-    {score_byte_cosine, score_bytes<byte_product, sum_as_is>, score_bytes<byte_square, sum_root>,
-     score_bytes<byte_difference, sum_as_is>, score_hamming},
-    GRAPE_SIGNED_KERNELS,
-};
+    {
+        {score_floats<F32, product, within_one>, score_floats<F32, product, as_is>,
+         score_floats<F32, square, root>, score_floats<F32, difference, as_is>},
+        {score_floats<F16, product, within_one>, score_floats<F16, product, as_is>,
+         score_floats<F16, square, root>, score_floats<F16, difference, as_is>},
+        {score_byte_cosine, score_bytes<byte_product, sum_as_is>,
+         score_bytes<byte_square, sum_root>, score_bytes<byte_difference, sum_as_is>,
+         score_hamming},
+        GRAPE_SIGNED_KERNELS,
+    },
+    nullptr};
 
 }  // namespace grape::vector

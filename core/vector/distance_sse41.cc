@@ -77,6 +77,19 @@ struct Sse41 {
         const __m128i sum = _mm_add_epi32(sums2, _mm_shuffle_epi32(sums2, 0xB1));
         return static_cast<uint32_t>(_mm_cvtsi128_si32(sum));
     }
+
+    using WordSums = int32_t __attribute__((vector_size(16)));
+    static void store_words(Floats values, int16_t* to) {
+        const __m128i whole = _mm_cvtps_epi32(values);
+        _mm_storeu_si64(to, _mm_packs_epi32(whole, whole));
+    }
+    static WordSums add_words(WordSums sums, Bytes a, int32_t two) {
+        return sums + reinterpret_cast<WordSums>(_mm_madd_epi16(a, _mm_set1_epi32(two)));
+    }
+    static Floats to_floats(WordSums sums) { return __builtin_convertvector(sums, Floats); }
+    static uint32_t at_most(Floats a, Floats b) {
+        return static_cast<uint32_t>(_mm_movemask_ps(_mm_cmple_ps(a, b)));
+    }
 };
 
 }  // namespace

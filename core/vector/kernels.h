@@ -7,14 +7,19 @@
 #pragma once
 
 #include "core/vector/distance.h"
+#include "core/vector/screen.h"
 
 namespace grape::vector {
 
 inline constexpr int kDatatypeCount = 4;
 inline constexpr int kDistanceCount = 5;
 
-// The rows are f32, f16, u8 and i8; the column is distance - 1. Floats have no Hamming distance.
-using KernelTable = ScoreBlock[kDatatypeCount][kDistanceCount];
+struct KernelTable {
+    // The rows are f32, f16, u8 and i8; the column is distance - 1. Floats have no Hamming
+    // distance.
+    ScoreBlock scores[kDatatypeCount][kDistanceCount];
+    const ScreenKernels* screen;
+};
 
 // Outside this range, the squares of a Euclidean distance overflow, or lose digits as floats.
 inline constexpr float kEuclidMin = 0x1p-50f, kEuclidMax = 0x1p63f;

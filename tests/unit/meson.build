@@ -14,7 +14,8 @@ unit_tests = {
     'core/vector/codes/search_kernels_test.cc',
   )},
   'index': {'sources': files(
-    'core/index/flat_search_test.cc', 'core/index/stop_token_test.cc', 'core/index/top_k_test.cc',
+    'core/index/flat_search_test.cc', 'core/index/screen_test.cc',
+    'core/index/stop_token_test.cc', 'core/index/top_k_test.cc',
     'core/index/chunked_bitset_test.cc',
     'core/index/recall_meter_test.cc', 'core/index/vector_file_test.cc', 'core/index/vector_memory_segment_test.cc',
     'core/index/disk_rounds_test.cc', 'core/index/graph/fast_layout_test.cc', 'core/index/graph/graph_builder_test.cc',

@@ -34,8 +34,11 @@ class Search : public Planner {
     Search(Source& source, const Query& query, TopK& top)
         : Planner(source, query), source_(source), query_(query), top_(top), empty_(top) {}
 
-    base::Result<bool> run() {
-        if (wanted() == 0) return true;
+    // Returns the way that is left to the caller, if any: a scan, or with `shares_rows` also the
+    // rows of the filter.
+    using Left = std::optional<Method>;
+    base::Result<Left> run(bool shares_rows) {
+        if (wanted() == 0) return Left();
         if (!wish_.is_exact) note_search(source_);
         for (;; top_ = empty_) {
             const Method next = way();
@@ -43,11 +46,11 @@ class Search : public Planner {
                 query_.filter->prepare_for(next == Method::graph
                                                ? static_cast<uint64_t>(expected_visits())
                                                : indexes_.current);
-            if (next == Method::scan) return false;
+            if (next == Method::scan || (shares_rows && next == Method::rows)) return Left(next);
             tried_ |= 1u << static_cast<unsigned>(next);
             const base::Result<bool> found = try_way(next);
             if (found.ok() && *found) {
-                if (next == Method::rows || !is_unguided()) return true;
+                if (next == Method::rows || !is_unguided()) return Left();
                 tried_ = ~(1u << static_cast<unsigned>(Method::rows));
             }
             if (source_.vectors.parts().is_damaged()) source_.has_met_damage = true;
@@ -57,9 +60,9 @@ class Search : public Planner {
                 return found.status();
         }
     }
+    FlatQuery flat() { return {query_.vector.data(), &top_, query_.filter, source_.rows.stop()}; }
 
   private:
-    FlatQuery flat() { return {query_.vector.data(), &top_, query_.filter, source_.rows.stop()}; }
     base::Status search_rows(std::span<const uint32_t> rows);
     // Tells the disk that the vector of a row will be read.
     void announce(uint32_t row) const {
@@ -268,7 +271,34 @@ base::Result<bool> Search::search_graph(bool by_rows) {
 
 base::Result<bool> search(Source& source, const Query& query, TopK& top) {
     GRAPE_DCHECK(top.size() == 0);
-    return source.is_multi ? search_multi(source, query, top) : Search(source, query, top).run();
+    if (source.is_multi) return search_multi(source, query, top);
+    GRAPE_ASSIGN(const Search::Left left, Search(source, query, top).run(false));
+    return !left.has_value();
+}
+
+base::Status search_batch(Source& source, std::span<const Query> queries, std::span<TopK> tops) {
+    GRAPE_DCHECK(!source.is_multi && queries.size() == tops.size());
+    constexpr size_t kSharingMin = 8;  // fewer gain more from prefetching their rows
+    const auto vector_of = [&source](uint32_t row) {
+        return source.rows.vector(source.number, row);
+    };
+    std::vector<FlatQuery> scans;
+    for (size_t first = 0, end = 0; first < queries.size(); first = end) {
+        const PlannedFilter* const filter = queries[first].filter;
+        while (end < queries.size() && queries[end].filter == filter) ++end;
+        std::vector<FlatQuery> of_rows;
+        for (size_t i = first; i < end; ++i) {
+            GRAPE_DCHECK(tops[i].size() == 0);
+            Search search(source, queries[i], tops[i]);
+            GRAPE_ASSIGN(const Search::Left left, search.run(end - first >= kSharingMin));
+            if (left) (left == Method::scan ? scans : of_rows).push_back(search.flat());
+        }
+        if (of_rows.empty()) continue;
+        const std::vector<uint32_t> rows =
+            filter->possible().list(static_cast<size_t>(filter->count_max()));
+        GRAPE_TRY(flat_search(rows, vector_of, source.shape, of_rows));
+    }
+    return scans.empty() ? base::Status() : flat_search(source.vectors.all, source.shape, scans);
 }
 
 bool is_approximate(std::string_view name) {

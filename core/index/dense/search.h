@@ -79,6 +79,9 @@ struct Query {
 // Adds the nearest vectors to the empty heap. Returns false, and leaves it empty, if the caller
 // must scan all vectors.
 base::Result<bool> search(Source& source, const Query& query, TopK& top);
+// The same for dense vectors, with a heap for each query, and including the scan. The queries that
+// scan share one pass. So do adjacent queries that score all rows of the same filter.
+base::Status search_batch(Source& source, std::span<const Query> queries, std::span<TopK> tops);
 
 // What search() would try first.
 struct Way {

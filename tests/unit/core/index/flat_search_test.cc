@@ -90,7 +90,7 @@ TEST(FlatSearch, agrees_with_the_oracle) {
         World world(random, static_cast<uint32_t>(1 + random() % 12), random() % 6);
         for (const Distance distance : {Distance::dot, Distance::euclid, Distance::manhattan}) {
             // Search for several queries with different k at once.
-            const size_t count = 1 + random() % 4;
+            const size_t count = 1 + random() % (seed % 2 == 0 ? 4 : 40);
             const RowNumbers order;
             std::vector<std::vector<float>> queries;
             std::vector<TopK> heaps;
