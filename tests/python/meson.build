@@ -9,7 +9,7 @@ extra_files = ['formats_test.py', 'pages_test.py', 'qdrant_test.py', 'questions_
 # These take long.
 extra_files += ['datatypes_test.py', 'deleting_test.py', 'indexes_test.py', 'multi_index_test.py', 'recall_test.py']
 extra_files += ['undoing_test.py', 'batch_threads_test.py', 'bytes_test.py', 'real_queries_test.py']
-extra_files += ['short_runs_test.py', 'lists_test.py']
+extra_files += ['short_runs_test.py', 'lists_test.py', 'screening_test.py']
 release_files = ['deleting_test.py', 'multi_index_test.py', 'recall_test.py', 'undoing_test.py', 'real_queries_test.py']
 foreach name : ['aio_test.py', 'arguments_test.py', 'batches_test.py', 'paging_test.py', 'deleting_test.py',
                 'collection_test.py', 'database_test.py', 'directory_test.py', 'readonly_test.py',

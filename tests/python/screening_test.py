@@ -56,4 +56,5 @@ def test_nearest_pairs_are_those_of_searches(filled):
             if point.vectors:
                 hits = points.search(point.vector, limit=4, filter=condition, exact=True, payload=False)
                 expected += [(point.id, hit.id, hit.score) for hit in hits if hit.id != point.id][:3]
-        assert [(pair.a, pair.b, pair.score) for pair in points.nearest_pairs(COUNT, 3, filter=condition)] == expected
+        found = points.nearest_pairs(COUNT, 3, filter=condition)
+        assert [(pair.a, pair.b, float(np.float32(pair.score))) for pair in found] == expected
