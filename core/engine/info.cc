@@ -39,9 +39,11 @@ std::vector<reply::CollectionInfo::GraphInfo> graph_infos(const snapshot::Collec
             segments.describe(collection.recall());
         if (!about) continue;
         const query::watch::RecallWatch::Report checked = segments.watch->report();
+        const float recall =
+            checked.misses_aim ? std::min(about->recall, checked.recall) : about->recall;
         out.push_back({collection.vector(vector).name, std::string(about->layout),
                        about->file_bytes, about->default_ef, std::string(about->method),
-                       std::string(about->codes), about->recall, checked.queries, checked.recall});
+                       std::string(about->codes), recall, checked.queries, checked.recall});
     }
     return out;
 }

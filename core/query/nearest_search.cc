@@ -13,14 +13,22 @@ index::dense::Source source_of(const SearchSpace& space) {
             space.recall, space.is_published, space.is_random_part, space.is_check};
 }
 
-index::dense::Query query_of(const Nearest& query) {
-    return {query.vector, query.limit, query.score_threshold.has_value(), query.filter,
-            query.effort};
+// A huge limit must not make the heap larger than the number of vectors.
+index::dense::Query query_of(const SearchSpace& space, const Nearest& query, uint64_t current) {
+    index::dense::Query out{query.vector, std::min(query.limit, current),
+                            query.score_threshold.has_value(), query.filter, query.effort};
+    const bool is_watched = space.watch != nullptr && space.watch->watches(query.effort);
+    const uint32_t extra = is_watched ? space.watch->extra_results() : 0;
+    if (extra != 0 && is_slower_than_exact(space, extra)) {
+        out.effort.exact = true;
+    } else if (out.limit != 0) {
+        out.limit = std::min(out.limit + extra, current);
+    }
+    return out;
 }
 
-// A huge limit must not make the heap larger than the number of vectors.
-index::TopK heap_of(const SearchSpace& space, const Nearest& query, uint64_t current) {
-    index::TopK top(static_cast<size_t>(std::min(query.limit, current)), space.shard);
+index::TopK heap_of(const SearchSpace& space, const Nearest& query, uint64_t size) {
+    index::TopK top(static_cast<size_t>(size), space.shard);
     if (query.score_threshold) {
         const float key = index::key_of_score(*query.score_threshold, space.shape.distance);
         top.limit_bound(std::nextafter(key, -kInfinity));
@@ -38,16 +46,19 @@ auto search_indexes(const SearchSpace& space, const Search& search) {
 }
 
 // Returns false if the caller must scan all segments.
-base::Result<bool> try_indexes(const SearchSpace& space, const Nearest& query, index::TopK& top) {
+base::Result<bool> try_indexes(const SearchSpace& space, const index::dense::Query& query,
+                               index::TopK& top) {
     return search_indexes(space, [&](index::dense::Source& source) {
-        return index::dense::search(source, query_of(query), top);
+        return index::dense::search(source, query, top);
     });
 }
 
 base::Result<std::vector<Hit>> hits_of(const SearchSpace& space, const Nearest& query,
                                        index::TopK& top) {
     if (query.filter != nullptr) GRAPE_TRY(query.filter->status());
-    return take_hits(top, space.shape.distance);
+    std::vector<Hit> hits = take_hits(top, space.shape.distance);
+    if (hits.size() > query.limit) hits.resize(static_cast<size_t>(query.limit));
+    return hits;
 }
 
 // Tells the watch of the space how long some searches have taken.
@@ -71,6 +82,13 @@ class WatchedTime {
 
 }  // namespace
 
+bool is_slower_than_exact(const SearchSpace& space, uint32_t extra_results) {
+    // One more result costs as much as scanning so many vectors, and so many further bytes.
+    constexpr uint64_t kVectors = 16, kBytes = 16 << 10;
+    const uint64_t bytes = vector::row_bytes(space.shape.datatype, space.shape.dim);
+    return extra_results * (kVectors * bytes + kBytes) > space.current() * bytes;
+}
+
 std::vector<Hit> take_hits(index::TopK& top, vector::Distance distance) {
     std::vector<Hit> hits;
     hits.reserve(top.size());
@@ -81,13 +99,14 @@ std::vector<Hit> take_hits(index::TopK& top, vector::Distance distance) {
 }
 
 index::dense::Way way_of(const SearchSpace& space, const Nearest& query) {
-    return index::dense::way_of(source_of(space), query_of(query));
+    return index::dense::way_of(source_of(space), query_of(space, query, space.current()));
 }
 
 base::Result<std::optional<std::vector<Hit>>> run_multi(const SearchSpace& space,
                                                         const Nearest& query) {
-    index::TopK top = heap_of(space, query, space.current());
-    GRAPE_ASSIGN(const bool answered, try_indexes(space, query, top));
+    const index::dense::Query asked = query_of(space, query, space.current());
+    index::TopK top = heap_of(space, query, asked.limit);
+    GRAPE_ASSIGN(const bool answered, try_indexes(space, asked, top));
     std::optional<std::vector<Hit>> hits;
     if (answered) {
         GRAPE_ASSIGN(hits, hits_of(space, query, top));
@@ -97,8 +116,9 @@ base::Result<std::optional<std::vector<Hit>>> run_multi(const SearchSpace& space
 
 base::Result<std::vector<Hit>> run_nearest(const SearchSpace& space, const Nearest& query) {
     const WatchedTime time(space, {&query, 1});
-    index::TopK top = heap_of(space, query, space.current());
-    GRAPE_ASSIGN(const bool answered, try_indexes(space, query, top));
+    const index::dense::Query asked = query_of(space, query, space.current());
+    index::TopK top = heap_of(space, query, asked.limit);
+    GRAPE_ASSIGN(const bool answered, try_indexes(space, asked, top));
     if (!answered) {
         const index::FlatQuery scan{query.vector.data(), &top, query.filter, space.shard.stop()};
         GRAPE_TRY(index::flat_search(space.vectors.all, space.shape, std::span(&scan, 1)));
@@ -116,8 +136,8 @@ base::Result<std::vector<std::vector<Hit>>> run_nearest(const SearchSpace& space
     asked.reserve(queries.size());
     tops.reserve(queries.size());
     for (const Nearest& query : queries) {
-        asked.push_back(query_of(query));
-        tops.push_back(heap_of(space, query, current));
+        asked.push_back(query_of(space, query, current));
+        tops.push_back(heap_of(space, query, asked.back().limit));
     }
     GRAPE_TRY(search_indexes(space, [&](index::dense::Source& source) {
         return index::dense::search_batch(source, asked, tops);

@@ -21,6 +21,8 @@ class SearchWatch {
   public:
     // Whether the collection's aim applies to the query.
     virtual bool watches(const Effort& effort) const = 0;
+    // How many more results than they return such searches must look for, to reach the aim.
+    virtual uint32_t extra_results() const = 0;
     // Counts the time of these searches, and may keep some. Returns whether a check has become due.
     virtual bool note(const SearchSpace& space, std::span<const Nearest> queries,
                       uint64_t spent_us) = 0;
@@ -52,6 +54,9 @@ struct SearchSpace {
     // The number of vectors that can be found.
     uint64_t current() const { return vectors.current(); }
 };
+
+// Whether looking for so many more results takes longer than an exact search.
+bool is_slower_than_exact(const SearchSpace& space, uint32_t extra_results);
 
 // Empties the heap. Its keys are those of `distance`; similarities count as dot products.
 std::vector<Hit> take_hits(index::TopK& top, vector::Distance distance = vector::Distance::dot);

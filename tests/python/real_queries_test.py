@@ -64,21 +64,27 @@ def test_packed_codes_get_as_many_candidates_as_their_errors_need(data, quantiza
             assert recall(points, vectors, queries, limit) >= 0.95
 
 
-def test_real_searches_are_checked_and_a_missed_aim_is_reported(warnings):
-    """The queries have no part in the topics, which alone shape the graph."""
+@pytest.mark.parametrize("index", ["graph", "partitions"])
+def test_the_effort_follows_the_checks_of_real_searches(warnings, index):
+    """The queries have no part in the topics, which alone shape the index."""
     dice = np.random.default_rng(int(os.environ["GRAPE_SEED"]))
-    vectors, queries = dice.standard_normal((COUNT, DIM)), dice.standard_normal((200, DIM))
-    vectors[:, :8] *= 15
-    queries[:, :8] = 0
+    vectors, queries = dice.standard_normal((17_000, 64)), dice.standard_normal((200, 64))
+    vectors[:, :4] *= 30
+    queries[:, :4] = 0
     vectors, queries = unit(vectors), unit(queries)
     with grapedb.open("db") as db:
-        points = db.create_collection("c", dim=DIM, recall=0.9)
-        points.upsert(range(COUNT), vectors)
+        points = db.create_collection("c", dim=64, recall=0.9, vector_index=index)
+        points.upsert(range(len(vectors)), vectors)
         db.optimize()
-        true = recall(points, vectors, queries, 10)
-        assert true < 0.8 and "checked_recall" not in points.info()["grape"]["graphs"][""]
-        info = search_until(points, queries, lambda info: info.get("checked_queries", 0) >= 96)
-        assert info["checked_recall"] == pytest.approx(true, abs=0.15)
+        assert "checked_recall" not in points.info()["grape"]["graphs"][""]
+        usual = recall(points, vectors, queries, 10, recall=0.9)
+        assert usual < 0.7
+        info = search_until(points, queries, lambda info: info.get("checked_queries", 0) >= 32)
+        raised = recall(points, vectors, queries, 10)
+        assert raised >= 0.78 and info["checked_recall"] == pytest.approx(raised, abs=0.15)
+        assert info["recall"] <= info["checked_recall"]
+        assert len(points.search(queries[0], 3)) == 3
+        assert recall(points, vectors, queries, 10, recall=0.9) == usual
     [warning] = warnings
     assert "collection 'c': searches of vector '' find " in warning and "but aim at 90 %" in warning
 

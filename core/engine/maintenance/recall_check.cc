@@ -43,9 +43,10 @@ base::Status check_recall(const snapshot::Services& services, uint32_t collectio
         const query::watch::RecallWatch::Report report = watch.report();
         const auto percent = [](double share) { return std::round(share * 1000) / 10; };
         services.warn(*found->collection, "searches of vector '",
-                      found->collection->vector(vector).name, "' find ", percent(report.recall),
-                      " % of the nearest points, but aim at ", percent(report.aim), " % (",
-                      report.queries, " were checked); raise the collection's `recall`");
+                      found->collection->vector(vector).name, "' find ",
+                      percent(report.usual_recall), " % of the nearest points, but aim at ",
+                      percent(report.aim), " % (", report.queries,
+                      " were checked); they now work harder, and take longer");
     }
     return {};
 }

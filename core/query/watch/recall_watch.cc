@@ -15,6 +15,9 @@ constexpr size_t kRecallsMax = 256, kRecallsMin = 32;
 constexpr uint64_t kSampledLimitMax = 1000;
 // Searches take this many times as long as checks, and longer once the aim is known to be met.
 constexpr uint64_t kSearchesPerCheck = 64, kSearchesPerLateCheck = 512;
+// While the first checks are this far below the aim, the next ones follow soon.
+constexpr double kFarBelowAim = 0.05;
+constexpr uint64_t kSearchesPerUrgentCheck = 2;
 constexpr uint64_t kApartUsMin = 10'000;
 // The least that a graph accepts without a `recall`, and the default of partitions.
 constexpr float kDefaultAim = 0.98F;
@@ -67,8 +70,8 @@ bool RecallWatch::note(const SearchSpace& space, std::span<const Nearest> querie
     return false;
 }
 
-base::Result<std::vector<float>> RecallWatch::measure(const SearchSpace& space,
-                                                      std::span<const Sample> samples) {
+base::Result<std::vector<RecallWatch::Recalls>> RecallWatch::measure(
+    const SearchSpace& space, std::span<const Sample> samples) {
     std::vector<std::unique_ptr<RowFilter>> filters;
     std::vector<Nearest> queries;
     for (const Sample& each : samples) {
@@ -76,15 +79,24 @@ base::Result<std::vector<float>> RecallWatch::measure(const SearchSpace& space,
         if (!each.rows) continue;
         queries.back().filter = filters.emplace_back(RowFilter::of(*each.rows, space.shard)).get();
     }
-    GRAPE_ASSIGN(const auto found, run_nearest(space, queries));
-    for (Nearest& each : queries) {
+    std::vector<Nearest> exact_queries = queries;
+    for (Nearest& each : exact_queries) {
         each.effort.exact = true;
         if (space.is_random_part && each.filter == nullptr) each.limit = (each.limit + 3) / 4;
     }
-    GRAPE_ASSIGN(const auto exact, run_nearest(space, queries));
-    std::vector<float> out;
+    GRAPE_ASSIGN(const auto exact, run_nearest(space, exact_queries));
+    std::vector<Recalls> out;
     for (size_t i = 0; i < queries.size(); ++i) {
-        if (!exact[i].empty()) out.push_back(recall_of(found[i], exact[i], space.shape.distance));
+        if (exact[i].empty()) continue;
+        Recalls& recalls = out.emplace_back();
+        recalls.fill(1);
+        for (uint32_t step = 0; step < recalls.size(); ++step) {
+            if (is_slower_than_exact(space, extra_of(step))) break;
+            queries[i].limit = samples[i].query.limit + extra_of(step);
+            GRAPE_ASSIGN(const std::vector<Hit> found, run_nearest(space, queries[i]));
+            recalls[step] = recall_of(found, exact[i], space.shape.distance);
+            if (recalls[step] == 1) break;
+        }
     }
     return out;
 }
@@ -101,43 +113,57 @@ base::Result<bool> RecallWatch::check(const SearchSpace& space) {
         next_us_ = spent_us_ + paid_us;  // if the check fails
     }
     const uint64_t start_us = space.clock->monotonic_us();
-    GRAPE_ASSIGN(const std::vector<float> recalls, measure(space, samples));
+    GRAPE_ASSIGN(const std::vector<Recalls> recalls, measure(space, samples));
     const uint64_t took_us = space.clock->monotonic_us() - start_us;
 
     const base::MutexLock lock(mutex_);
     const float aim = space.recall != 0 ? space.recall : kDefaultAim;
-    if (std::exchange(aim_, aim) != aim) recalls_.clear();
-    for (const float each : recalls) recalls_.push_back(each);
+    if (std::exchange(aim_, aim) != aim) {
+        recalls_.clear();
+        step_ = 0;
+    }
+    recalls_.insert(recalls_.end(), recalls.begin(), recalls.end());
     if (recalls_.size() > kRecallsMax)
         recalls_.erase(recalls_.begin(), recalls_.end() - kRecallsMax);
-    const Report now = summarise();
-    const bool is_settled = now.queries == kRecallsMax && !now.misses_aim;
-    const uint64_t cost_us = took_us * kSearchesPerCheck,
+    // A recall near the aim must not change the effort, and cause a warning, at each check.
+    uint32_t step = 0;
+    if (step_ != 0 || clearly_misses_aim()) {
+        while (step + 1 < Recalls().size() && mean_at(step) < aim) ++step;
+    }
+    const bool begins = step_.exchange(step) == 0 && step != 0;
+    const bool is_settled = recalls_.size() == kRecallsMax && step == 0;
+    const bool is_urgent =
+        recalls_.size() < kRecallsMin && !recalls_.empty() && mean_at(0) < aim - kFarBelowAim;
+    const uint64_t cost_us = took_us * (is_urgent ? kSearchesPerUrgentCheck : kSearchesPerCheck),
                    debt_us = cost_us - std::min(cost_us, paid_us);
     apart_us_ = std::max(
         kApartUsMin, (is_settled ? took_us * kSearchesPerLateCheck : cost_us) / kSamplesPerCheck);
     next_us_ = spent_us_ + debt_us + apart_us_;
-    // A recall near the aim must not cause a warning at each check.
-    const bool begins = now.misses_aim && !was_missed_;
-    was_missed_ = now.misses_aim || (was_missed_ && now.recall < aim);
     return begins;
 }
 
-RecallWatch::Report RecallWatch::summarise() const {
+double RecallWatch::mean_at(uint32_t step) const {
+    GRAPE_DCHECK(!recalls_.empty());
+    double sum = 0;
+    for (const Recalls& each : recalls_) sum += each[step];
+    return sum / static_cast<double>(recalls_.size());
+}
+
+bool RecallWatch::clearly_misses_aim() const {
     constexpr double kDeviations = 3;
-    if (recalls_.empty()) return {};
-    const auto count = static_cast<double>(recalls_.size());
-    double mean = 0, squares = 0;
-    for (const double each : recalls_) mean += each / count;
-    for (const double each : recalls_) squares += (each - mean) * (each - mean);
-    const double most = mean + kDeviations * std::sqrt(squares) / count;
-    return {static_cast<uint32_t>(recalls_.size()), static_cast<float>(mean), aim_,
-            recalls_.size() >= kRecallsMin && static_cast<float>(most) < aim_};
+    if (recalls_.size() < kRecallsMin) return false;
+    const double mean = mean_at(0);
+    double squares = 0;
+    for (const Recalls& each : recalls_) squares += (each[0] - mean) * (each[0] - mean);
+    const double error = std::sqrt(squares) / static_cast<double>(recalls_.size());
+    return static_cast<float>(mean + kDeviations * error) < aim_;
 }
 
 RecallWatch::Report RecallWatch::report() const {
     const base::MutexLock lock(mutex_);
-    return summarise();
+    if (recalls_.empty()) return {};
+    return {static_cast<uint32_t>(recalls_.size()), static_cast<float>(mean_at(step_)),
+            static_cast<float>(mean_at(0)), aim_, step_ != 0};
 }
 
 }  // namespace grape::query::watch
