@@ -98,7 +98,8 @@ constexpr Files kFiles[] = {
     {"sift200", "sift128-base-200k-u8.npy", "sift128-query-5k-u8.npy", "Euclid", false},
     {"sift1000", "sift128-base-200k-u8.npy", "sift128-query-5k-u8.npy", "Euclid", false, 4},
     {"gloss", "gloss384-base-i8.npy", "gloss384-query-i8.npy", "Cosine", true},
-    {"mpnet", "mpnet768-base.npy", "mpnet768-query.npy", "Cosine", false},
+    {"mpnet", "mpnet768-base-f16.npy", "mpnet768-query-f16.npy", "Cosine", false},
+    {"million", "million384-base-f16.npy", "million384-query-f16.npy", "Cosine", false},
     {"dot", "dot128-base.npy", "dot128-query.npy", "Dot", false},
 };
 

@@ -15,6 +15,8 @@ STYLES = {
     "grape-partitions": ("Grape, no graph", "#6a1b9a", "5 3"),
     "symphonyqg": ("SymphonyQG", "#d55e00", "none"),
     "symphonyqg-8bit": ("SymphonyQG 8-bit", "#d55e00", "2 2"),
+    "rabitq-ivf": ("RaBitQ IVF", "#d55e00", "5 3"),
+    "lorann": ("LoRANN", "#e69f00", "5 3"),
     "scann": ("ScaNN", "#009e73", "5 3"),
     "faiss-fastscan": ("faiss fast-scan", "#0072b2", "5 3"),
     "faiss-hnsw": ("faiss HNSW", "#56b4e9", "none"),

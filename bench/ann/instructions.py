@@ -108,7 +108,7 @@ def main() -> None:
     parser.add_argument("--arm", type=pathlib.Path, required=True, help="build folder for 64-bit ARM")
     parser.add_argument("--work", type=pathlib.Path, required=True, help="keeps the databases between runs")
     parser.add_argument("--folder", default="build/data", help="directory with the data sets")
-    parser.add_argument("--sets", nargs="+", choices=sets.FILES, default=list(sets.FILES))
+    parser.add_argument("--sets", nargs="+", choices=sets.FILES, default=list(sets.DEFAULT))
     parser.add_argument("--cpus", nargs="+", choices=CPUS, default=list(CPUS))
     parser.add_argument("--rows", type=int, default=20_000, help="vectors of each set (default: %(default)s)")
     parser.add_argument("--queries", type=int, default=30, help="default: %(default)s")

@@ -239,7 +239,7 @@ def parse_arguments():
         description="Compares Grape with other nearest-neighbour libraries.")
     parser.add_argument("--library", dest="shared_object", required=True,
                         help="path of libann_grape.so")
-    parser.add_argument("--sets", type=names_from([*sets.FILES, sets.MILLION]), default=",".join(sets.FILES),
+    parser.add_argument("--sets", type=names_from(sets.FILES), default=",".join(sets.DEFAULT),
                         help="data sets, separated by commas (default: %(default)s)")
     parser.add_argument("--peers", type=names_from(peers.OTHERS),
                         default=",".join(peers.OTHERS),

@@ -2,8 +2,6 @@
 
 import gzip
 import os
-import pathlib
-import sys
 
 import numpy
 
@@ -13,11 +11,12 @@ FILES = {
     "lsi": ("lsi100-base-f16.npy", "lsi100-query.npy", "Cosine", True),
     "sift200": ("sift128-base-200k-u8.npy", "sift128-query-5k-u8.npy", "Euclid", False),
     "gloss": ("gloss384-base-i8.npy", "gloss384-query-i8.npy", "Cosine", True),
-    "mpnet": ("mpnet768-base.npy", "mpnet768-query.npy", "Cosine", True),
+    "mpnet": ("mpnet768-base-f16.npy", "mpnet768-query-f16.npy", "Cosine", True),
     "resnet": ("resnet2048-base-f16.npy", "resnet2048-query-f16.npy", "Cosine", True),
     "dot": ("dot128-base.npy", "dot128-query.npy", "Dot", False),
+    "million": ("million384-base-f16.npy", "million384-query-f16.npy", "Cosine", True),
 }
-MILLION = "million"  # mixtures of `gloss`; too slow for the default sets
+DEFAULT = tuple(name for name in FILES if name != "million")  # which takes longer than all others together
 QUERIES_AT_ONCE = 100
 
 
@@ -34,11 +33,6 @@ def load_array(path, normalised):
 
 def load(folder, name, rows_max, queries_max):
     """Returns (vectors, queries, distance). A maximum of None means all rows."""
-    if name == MILLION:
-        sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "large"))
-        import mixtures  # which imports this module
-        vectors = mixtures.Mixtures(pathlib.Path(folder)).batch(0, min(rows_max or 10**6, 10**6)).vectors
-        return vectors, *load(folder, "gloss", 1, queries_max)[1:]
     base, queries, distance, normalised = FILES[name]
     return (load_array(os.path.join(folder, base), normalised)[:rows_max],
             load_array(os.path.join(folder, queries), normalised)[:queries_max], distance)

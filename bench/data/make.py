@@ -4,9 +4,11 @@ A set whose files exist is not made again. docs/benchmarks.md describes the sets
 """
 
 import argparse
+import functools
 import gzip
 import io
 import json
+import math
 import string
 import sys
 from collections.abc import Callable
@@ -15,6 +17,8 @@ from typing import Any
 
 import cv2
 import numpy
+import onnxruntime
+import sentences
 import torch
 import wordnet
 from huggingface_hub import hf_hub_download
@@ -31,6 +35,7 @@ Contents = tuple[Array | bytes, ...]
 WORDNET = Path("/usr/share/wordnet")
 FASHION = Path("/usr/share/datasets/fashion-mnist")
 IDX_HEADER_BYTES = 16
+TOKENS_PER_BATCH = 640
 
 
 def images(name: str) -> Array:
@@ -53,23 +58,58 @@ def sift200() -> Contents:
     return describe(images("train")[:50_000]), describe(images("t10k")[:1250])
 
 
-def embed(model: str, texts: list[str]) -> Array:
-    encoder = SentenceTransformer(f"sentence-transformers/{model}", device="cpu")
-    return numpy.asarray(encoder.encode(texts, batch_size=128, normalize_embeddings=True), numpy.float32)
-
-
 def gloss() -> Contents:
     entries = wordnet.read(WORDNET)[0][:60_000]
-    vectors = embed("all-MiniLM-L6-v2", [entry["definition"] for entry in entries])
+    encoder = SentenceTransformer("sentence-transformers/all-MiniLM-L6-v2", device="cpu")
+    vectors = encoder.encode([entry["definition"] for entry in entries], batch_size=128, normalize_embeddings=True)
     codes = numpy.rint(vectors * (127 / numpy.abs(vectors).max(axis=1, keepdims=True))).astype(numpy.int8)
     return codes[:57_000], codes[57_000:], "".join(json.dumps(entry) + "\n" for entry in entries[:57_000]).encode()
 
 
+@functools.cache
+def all_sentences() -> list[str]:
+    entries, examples = wordnet.read(WORDNET)
+    return sentences.read([*(entry["definition"] for entry in entries), *examples])
+
+
+def mean_of_tokens(name: str, texts: list[str], model: Callable[[Array], Array]) -> Array:
+    """Returns a unit vector for each text. A batch has texts of one length, so that no time goes into padding."""
+    tokenizer, vectors = AutoTokenizer.from_pretrained(name), {}
+    for first in range(0, len(texts), 50_000):
+        tokens = tokenizer(texts[first:first + 50_000], truncation=True).input_ids
+        lengths = numpy.array([len(each) for each in tokens])
+        for length in numpy.unique(lengths):
+            rows = numpy.flatnonzero(lengths == length)
+            for batch in numpy.array_split(rows, math.ceil(len(rows) * length / TOKENS_PER_BATCH)):
+                means = model(numpy.array([tokens[row] for row in batch], numpy.int64)).mean(axis=1)
+                means /= numpy.linalg.norm(means, axis=1, keepdims=True)
+                vectors.update(zip(first + batch, means.astype(numpy.float16), strict=True))
+        print(f"{len(vectors):,} of {len(texts):,}", file=sys.stderr, flush=True)
+    return numpy.array([vectors[row] for row in range(len(texts))])
+
+
 def mpnet() -> Contents:
-    """Short definitions only, because the model's time grows with the length of a text."""
-    texts = dict.fromkeys(entry["definition"] for entry in wordnet.read(WORDNET)[0] if len(entry["definition"]) <= 56)
-    vectors = embed("all-mpnet-base-v2", list(texts)[:52_000])
-    return vectors[:50_000], vectors[50_000:]
+    """Short sentences only, because the model's time grows with the length of a text."""
+    name, texts = "sentence-transformers/all-mpnet-base-v2", [text for text in all_sentences() if len(text) <= 32]
+    assert len(texts) >= 102_000
+    model = AutoModel.from_pretrained(name)
+    with torch.inference_mode():
+        vectors = mean_of_tokens(name, texts[:102_000], lambda ids: model(torch.tensor(ids)).last_hidden_state.numpy())
+    return vectors[2000:], vectors[:2000]
+
+
+def million() -> Contents:
+    """The model of `gloss` with 8-bit weights, which is faster."""
+    name, texts = "Xenova/all-MiniLM-L6-v2", all_sentences()
+    assert len(texts) >= 1_005_000
+    session = onnxruntime.InferenceSession(hf_hub_download(name, "onnx/model_quantized.onnx"))
+
+    def model(ids: Array) -> Array:
+        inputs = {"input_ids": ids, "attention_mask": numpy.ones_like(ids), "token_type_ids": numpy.zeros_like(ids)}
+        return numpy.asarray(session.run(None, inputs)[0])
+
+    vectors = mean_of_tokens(name, texts[:1_005_000], model)
+    return vectors[5000:], vectors[:5000]
 
 
 def colbert() -> Contents:
@@ -145,7 +185,8 @@ SETS: dict[str, tuple[Callable[[], Contents], tuple[str, ...]]] = {
     "sift200": (sift200, ("sift128-base-200k-u8.npy", "sift128-query-5k-u8.npy")),
     "dot": (dot, ("dot128-base.npy", "dot128-query.npy")),
     "gloss": (gloss, ("gloss384-base-i8.npy", "gloss384-query-i8.npy", "gloss384-payload.jsonl.gz")),
-    "mpnet": (mpnet, ("mpnet768-base.npy", "mpnet768-query.npy")),
+    "mpnet": (mpnet, ("mpnet768-base-f16.npy", "mpnet768-query-f16.npy")),
+    "million": (million, ("million384-base-f16.npy", "million384-query-f16.npy")),
     "resnet": (resnet, ("resnet2048-base-f16.npy", "resnet2048-query-f16.npy")),
     "colbert": (colbert, ("colbert128-base-f16.npy", "colbert128-ends.npy", "colbert128-query-f16.npy")),
 }

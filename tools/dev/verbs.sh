@@ -45,10 +45,12 @@ usage: ./dev COMMAND [OPTION...]
   platforms [NAME...]  build for other systems and test there; docs/platforms.md lists the names
   bench [NAME] [-- OPTION...]
                        build and run all benchmarks in bench/, or the one called NAME
-  bench data [--sets fashion,lsi,sift200,dot,gloss,mpnet,colbert]
+  bench data [--sets fashion,lsi,sift200,dot,gloss,mpnet,million,resnet,colbert]
                        make the data sets of the benchmarks, in build/data
   bench ann --out FILE.json [--sets fashion,lsi,sift200,gloss] [--peers symphonyqg,hnswlib]
                        compare with other libraries: recall, speed, build time, memory
+  bench batches [--sets gloss lsi]
+                       compare exact searches of many queries with NumPy
   bench arm [--sets gloss lsi] [--functions 20]
                        count the instructions of a search on 64-bit ARM, in an emulator
   bench engine --out FILE.json
@@ -231,7 +233,7 @@ verb_bench() {
         shift
     fi
     [ "${1:-}" = -- ] && shift
-    if [[ $name =~ ^(application|archive|cluster|data|deleting|encryption|large|live|multi|python|relevance|scaling|server|sqlite|streaming|tables|tenants|typos|url)$ ]]; then
+    if [[ $name =~ ^(application|archive|batches|cluster|data|deleting|encryption|large|live|multi|python|relevance|scaling|server|sqlite|streaming|tables|tenants|typos|url)$ ]]; then
         "bench_$name" "$@"
         return
     fi

@@ -30,6 +30,8 @@ FILES = {
     "grape-partitions": "grape_partitions_peer.py",
     "symphonyqg": "symphonyqg_peer.py",
     "symphonyqg-8bit": "symphonyqg_8bit_peer.py",
+    "rabitq-ivf": "rabitq_ivf_peer.py",
+    "lorann": "lorann_peer.py",
     "scann": "scann_peer.py",
     "faiss-fastscan": "faiss_fastscan_peer.py",
     "faiss-hnsw": "faiss_hnsw_peer.py",
@@ -42,9 +44,8 @@ OTHERS = tuple(name for name in FILES if name != "grape")
 CORES = len(os.sched_getaffinity(0))
 EF_VALUES = (10, 14, 20, 28, 40, 56, 80, 100, 128, 160, 224, 320, 448, 640)
 # For indexes with partitions, an effort is (partitions to scan, candidates to rescore).
-PARTITION_SWEEPS = tuple(
-    tuple((probes, candidates) for probes in (1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64, 96, 160))
-    for candidates in (20, 40, 80, 200, 600))
+PROBES = (1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64, 96, 160, 256, 400)
+PARTITION_SWEEPS = tuple(tuple((probes, candidates) for probes in PROBES) for candidates in (20, 40, 80, 200, 600, 1600))
 
 
 def partition_count(vectors):
