@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Compares exact searches of many queries with NumPy: `./dev bench batches [--sets gloss lsi]`.
 
-Both use one thread and find ten results. It prints microseconds of CPU time per query, as medians of interleaved rounds.
+Both find ten results with one thread. It prints µs of CPU time per query, as medians of interleaved rounds.
 """
 
 import argparse

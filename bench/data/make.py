@@ -74,7 +74,8 @@ def all_sentences() -> list[str]:
 
 def mean_of_tokens(name: str, texts: list[str], model: Callable[[Array], Array]) -> Array:
     """Returns a unit vector for each text. A batch has texts of one length, so that no time goes into padding."""
-    tokenizer, vectors = AutoTokenizer.from_pretrained(name), {}
+    tokenizer = AutoTokenizer.from_pretrained(name)
+    vectors: dict[int, Array] = {}
     for first in range(0, len(texts), 50_000):
         tokens = tokenizer(texts[first:first + 50_000], truncation=True).input_ids
         lengths = numpy.array([len(each) for each in tokens])

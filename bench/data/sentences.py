@@ -9,8 +9,8 @@ from collections.abc import Iterable
 from pathlib import Path
 
 # Packages of Debian 12, and their files of plain text.
-PACKAGES = ("dict-foldoc", "dict-gcide", "dict-jargon", "fortunes", "git-doc", "linux-doc-6.1", "llvm-14-doc", "perl-doc",
-            "python3.11-doc", "vim-runtime")
+PACKAGES = ("dict-foldoc", "dict-gcide", "dict-jargon", "fortunes", "git-doc", "linux-doc-6.1", "llvm-14-doc",
+            "perl-doc", "python3.11-doc", "vim-runtime")
 FILES = ("*.dict.dz", "*.pod", "*.txt", "*.u8")
 MARKUP = re.compile(r"\[[^\]\n]*\]|\\[^\\\n]*\\|:\w+:(?=`)|[{}`*|]")  # sources, pronunciations, roles, emphasis
 END_OF_SENTENCE = re.compile(r"[.;?!]\s|\n\s*\n|\n%\n")
@@ -22,7 +22,8 @@ def split(text: str) -> Iterable[str]:
     for part in END_OF_SENTENCE.split(MARKUP.sub(" ", text)):
         words = part.split()
         sentence = " ".join(words)
-        if len(words) in WORDS and sum(c.isalpha() or c == " " for c in sentence) > SHARE_OF_LETTERS_MIN * len(sentence):
+        letters = sum(c.isalpha() or c == " " for c in sentence)
+        if len(words) in WORDS and letters > SHARE_OF_LETTERS_MIN * len(sentence):
             yield sentence
 
 

@@ -34,7 +34,7 @@ const vector::ScreenKernels* Screen::kernels_for(const FlatShape& shape, size_t 
                                                  uint64_t rows) {
     // Rounding a vector takes as long as several scores.
     const size_t queries_min = vector::is_byte(shape.datatype) ? 16 : 8;
-    if (queries < queries_min || rows < 2 * rows_at_once || shape.distance == Distance::manhattan ||
+    if (queries < queries_min || rows / 2 < rows_at_once || shape.distance == Distance::manhattan ||
         shape.distance == Distance::hamming)
         return nullptr;
     return vector::screen_kernels_for(vector::best_target());

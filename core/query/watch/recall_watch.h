@@ -6,7 +6,8 @@
 //
 // Invariants: checks take less than 2 % of the time of the searches that were noted, except for the
 // few that confirm a first result far below the aim. Queries stay in memory, and only until their
-// check. Thread-safe. Only one thread may check at a time.
+// check.
+// Thread-safe. Only one thread may check at a time.
 #pragma once
 
 #include <array>
