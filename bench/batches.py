@@ -19,7 +19,7 @@ sys.path.append(str(Path(__file__).parent / "ann"))
 
 import grapedb
 import numpy
-import sets
+import sets  # type: ignore[import-not-found]
 from numpy.typing import NDArray
 
 Array = NDArray[Any]
