@@ -20,9 +20,9 @@ class Peer:
         self.index: Any = None
 
     def build(self, vectors: NDArray[Any]) -> None:
+        partitions = peers.partition_count(vectors)  # type: ignore[no-untyped-call]
         # With a copy, the vectors count as its memory, as they do for the other engines.
-        self.index = lorann.LorannIndex(vectors, peers.partition_count(vectors), self.reduced_dim,
-                                        distance=self.distance, copy=True)
+        self.index = lorann.LorannIndex(vectors, partitions, self.reduced_dim, distance=self.distance, copy=True)
         self.index.build(n_threads=peers.CORES)
 
     def batch(self, queries: NDArray[Any], k: int, effort: tuple[int, int]) -> Any:

@@ -20,7 +20,8 @@ class Peer:
         self.index: Any = None
 
     def build(self, vectors: NDArray[Any]) -> None:
-        self.index = rabitqlib.IvfIndex(self.dim, peers.partition_count(vectors), nbits=32, metric=self.metric, seed=1)
+        partitions = peers.partition_count(vectors)  # type: ignore[no-untyped-call]
+        self.index = rabitqlib.IvfIndex(self.dim, partitions, nbits=32, metric=self.metric, seed=1)
         self.index.add(vectors, num_threads=peers.CORES)
 
     def batch(self, queries: NDArray[Any], k: int, effort: tuple[int, float]) -> Any:
