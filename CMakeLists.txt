@@ -1,6 +1,6 @@
 # For FetchContent and add_subdirectory(): defines the same targets as find_package(grape). Meson does the build, through
 # install.py.
-cmake_minimum_required(VERSION 3.16)
+cmake_minimum_required(VERSION 4.4)
 project(grape LANGUAGES C CXX)
 
 set(GRAPE_OPTIONS "" CACHE STRING "A list of further arguments for `meson setup`, such as -Dprofile=edge")
@@ -8,7 +8,7 @@ if(CMAKE_CROSSCOMPILING AND NOT "${GRAPE_OPTIONS} $ENV{GRAPE_OPTIONS}" MATCHES "
   message(FATAL_ERROR "To compile Grape for another system, set GRAPE_OPTIONS to --cross-file=FILE. "
     "${CMAKE_CURRENT_SOURCE_DIR}/packaging/cross has such files.")
 endif()
-find_package(Python3 3.9 REQUIRED COMPONENTS Interpreter)
+find_package(Python3 3.14 REQUIRED COMPONENTS Interpreter)
 
 set(prefix "${CMAKE_CURRENT_BINARY_DIR}/installed")
 list(JOIN CMAKE_C_COMPILER_LAUNCHER " " c_launcher)

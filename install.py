@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Compiles Grape's C library with Meson, and installs it.
 
-Needs Python 3.9 and compilers for C and C++20. It downloads Meson, ninja and Grape's dependencies if they are missing,
-and writes only to the folders --work and --prefix. Cargo, npm, Maven and CMake also build Grape with this script.
+Needs Python 3.14, and GCC 16 or a clang with C++23. It downloads Meson, ninja and Grape's dependencies if they are
+missing, and writes only to the folders --work and --prefix. Cargo, npm, Maven and CMake build Grape with this script.
 
 Further arguments, and those in the variable GRAPE_OPTIONS, go to `meson setup`: -Dprofile=edge, --cross-file=FILE.
 """
@@ -35,9 +35,9 @@ BINDING_TARGETS = {"java": ("grapejni",), "node": ("grapedb",)}
 TOOLCHAIN_SYSTEMS = {"linux": "linux", "mingw32": "windows"}
 CPU_FAMILIES = {"arm": "arm", "i.86": "x86", "powerpc64": "ppc64", "powerpc": "ppc"}
 # For a Python without pip, such as Debian's.
-PIP_URL = ("https://files.pythonhosted.org/packages/b7/3f/945ef7ab14dc4f9d7f40288d2df998d1837ee0888ec3659c813487572faa/"
-           "pip-25.2-py3-none-any.whl")
-PIP_SHA256 = "6d67a2b4e7f14d8b31b8b52648866fa717f45a1eb70e83002f4331d07e953717"
+PIP_URL = ("https://files.pythonhosted.org/packages/81/58/267b69da183283de67d6f1567dca30b7725f556a5a96451a096e426097e4/"
+           "pip-26.3.1-py3-none-any.whl")
+PIP_SHA256 = "5a08f47025d7d2502ca1434017098ba9ad26ab253cbfde8065aa4accc0d22afb"
 
 
 class InstallError(Exception):
@@ -68,7 +68,7 @@ def find_pip(work: Path) -> list[str]:
         with urllib.request.urlopen(PIP_URL, timeout=60) as reply:
             data = reply.read()
     except OSError as error:
-        raise InstallError(f"could not download {PIP_URL}: {error}. Install pip, or Meson 1.3 and ninja.") from error
+        raise InstallError(f"could not download {PIP_URL}: {error}. Install pip, or Meson 1.13 and ninja.") from error
     if hashlib.sha256(data).hexdigest() != PIP_SHA256:
         raise InstallError(f"{PIP_URL} has another SHA-256 than expected")
     (work / "pip.whl").write_bytes(data)
@@ -76,14 +76,14 @@ def find_pip(work: Path) -> list[str]:
 
 
 def find_meson(work: Path) -> list[str]:
-    """Returns the command. Versions before 1.3 cannot make the static library with all toolchains."""
+    """Returns the command."""
     tools = work / "tools"
     if not tools.exists():
-        if version_of("meson") >= [1, 3] and version_of("ninja") >= [1, 8]:
+        if version_of("meson") >= [1, 13] and version_of("ninja") >= [1, 8]:
             return ["meson"]
         shutil.rmtree(work / "tools.new", ignore_errors=True)
         os.environ["PIP_ROOT_USER_ACTION"] = "ignore"  # Its warning is about the system's packages.
-        run("download Meson and ninja (install Meson 1.3 or later and ninja to do without)", *find_pip(work), "install",
+        run("download Meson and ninja (install Meson 1.13 and ninja to do without)", *find_pip(work), "install",
             "--quiet", "--disable-pip-version-check", "--no-compile", "--no-user", "--only-binary=:all:",
             "--require-hashes", "--requirement", ROOT / TOOLS, "--target", work / "tools.new")
         (work / "tools.new").rename(tools)
@@ -164,7 +164,7 @@ def build(arguments: argparse.Namespace, options: list[str], work: Path) -> None
         return
     meson = find_meson(work)
     if not is_configured:
-        run("configure Grape, which needs compilers for C and C++20", *meson, "setup", *options, objects, source)
+        run("configure Grape, which needs GCC 16 or a clang with C++23", *meson, "setup", *options, objects, source)
         stamp.write_text(settings)
     if arguments.until == "configure":
         return
@@ -192,8 +192,8 @@ def register(prefix: Path) -> None:
 
 
 def main() -> None:
-    if sys.version_info < (3, 9):  # noqa: UP036 (this script also runs on older systems than the others)
-        raise InstallError(f"Python 3.9 or later is needed, but {sys.executable} is {sys.version.split()[0]}")
+    if sys.version_info < (3, 14):  # noqa: UP036 (nothing else checks the version for this script)
+        raise InstallError(f"Python 3.14 or later is needed, but {sys.executable} is {sys.version.split()[0]}")
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
                                      allow_abbrev=False)
     parser.add_argument("--prefix", type=Path, default="/usr/local", help="where to install (default: %(default)s)")

@@ -1,13 +1,17 @@
 project('grape', 'cpp', 'c',
   version: '0.5.0',
   license: 'Apache-2.0',
-  meson_version: '>=1.0.1',
-  default_options: ['cpp_std=c++20', 'c_std=c99', 'buildtype=release', 'warning_level=2', 'b_ndebug=false',
+  meson_version: '>=1.13',
+  default_options: ['cpp_std=c++23', 'c_std=c23,c2x', 'buildtype=release', 'warning_level=2', 'b_ndebug=false',
     # Compiles each target as one unit, so that its headers and templates are compiled once.
     'unity=on', 'unity_size=100'],
 )
 
 cpp = meson.get_compiler('cpp')
+# The toolchains for devices are older, so cross builds only need C++23 as far as GCC 12 has it.
+if cpp.get_id() == 'gcc' and not meson.is_cross_build() and cpp.version().version_compare('<16')
+  error('Grape needs GCC 16 or later, but this is GCC @0@; set CC and CXX to another compiler'.format(cpp.version()))
+endif
 add_project_arguments('-Wall', '-Wextra', '-Wconversion', '-Wshadow', '-ffp-contract=off', language: ['c', 'cpp'])
 if cpp.get_id() == 'clang'
   add_project_arguments('-Wthread-safety', language: 'cpp')
@@ -54,7 +58,7 @@ if system == 'emscripten'
 endif
 if get_option('debug_checks')
   add_project_arguments('-DGRAPE_DEBUG_CHECKS', language: ['c', 'cpp'])
-elif meson.version().version_compare('>=1.4')
+else
   # Meson would turn on the assertions of libstdc++, which slow down searches.
   add_project_arguments('-U_GLIBCXX_ASSERTIONS', language: 'cpp')
 endif

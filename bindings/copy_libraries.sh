@@ -13,6 +13,8 @@ fi
 cp -L "$1" "$2/libgrape.so.0"
 rm -f "$2/libsleef.so.3"
 printf '%s\n' "$2/libgrape.so.0" "-Wl,-rpath,\$ORIGIN"
+# A package must also load where the system's libstdc++ is older than the compiler.
+printf '%s\n' -static-libstdc++ -Wl,--exclude-libs,libstdc++.a
 if [ -n "$sleef" ]; then
     cp -L "$sleef" "$2/libsleef.so.3"
     # $ORIGIN applies only to the libraries that the native code itself names.

@@ -109,9 +109,9 @@ if not has_sanitizer and system == 'linux' and cpp.get_linker_id() == 'ld.bfd'
     command: [find_program('ar'), 'rcs', '@OUTPUT@', '@INPUT@'],
     build_by_default: true, install: true, install_dir: get_option('libdir'),
   )
-elif not has_sanitizer and meson.version().version_compare('>=1.3')
+elif not has_sanitizer
   # Other linkers cannot hide symbols in this way, so they get an ordinary archive. Meson adds the objects of all
-  # libraries that are not installed; older versions miscount them in unity builds.
+  # libraries that are not installed.
   static_library('grape', objects: capi_lib.extract_all_objects(recursive: false), dependencies: core_dep,
     install: true)
 endif

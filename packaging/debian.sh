@@ -16,11 +16,14 @@ build_debian() {
 }
 
 test_debian() {
+    local -a hooks=()
+    add_gcc_hooks
+    add_cmake_hooks
     cp "$PACKAGES"/debian/*.deb packaging/server/small_cluster.py "$STAGE/test"
     copy_c_programs
     block docs/sqlite.md sql > "$STAGE/test/first.sql"
     block docs/sqlite.md text > "$STAGE/test/sql.txt"
-    in_debian cmake,curl,g++,make,man-db,pkg-config,python3,sqlite3,systemd <<'END'
+    in_debian curl,binutils,libc6-dev,make,man-db,pkg-config,python3,sqlite3,systemd "${hooks[@]}" <<'END'
 apt-get install --yes ./*.deb
 bash c_programs.sh
 sqlite3 -bail notes.db <first.sql | diff - sql.txt

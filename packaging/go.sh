@@ -15,11 +15,6 @@ build_go() {
     echo "v$VERSION" > "$versions/list"
 }
 
-# Debian 12 has no Go 1.24, so the tests use the one of this system.
-add_go_hooks() {
-    hooks+=('mkdir "$1/usr/local/go"' "sync-in $(go env GOROOT) /usr/local/go")
-}
-
 test_go() {
     local -a hooks=()
     add_go_hooks

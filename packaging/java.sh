@@ -41,8 +41,8 @@ write_java_project() {
   <artifactId>first</artifactId>
   <version>1</version>
   <properties>
-    <maven.compiler.source>17</maven.compiler.source>
-    <maven.compiler.target>17</maven.compiler.target>
+    <maven.compiler.source>25</maven.compiler.source>
+    <maven.compiler.target>25</maven.compiler.target>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
   <dependencies>
@@ -53,10 +53,12 @@ END
 }
 
 test_java() {
+    local -a hooks=()
+    add_java_hooks
     cp "$PACKAGES/java/grape-$VERSION".{jar,pom} "$STAGE/test"
     write_java_project "$STAGE/test/first"
     block bindings/java/README.md text > "$STAGE/test/expected.txt"
-    in_debian default-jdk-headless,maven <<'END'
+    in_debian ca-certificates "${hooks[@]}" <<'END'
 maven=(mvn --batch-mode --quiet)
 "${maven[@]}" install:install-file -Dfile="$(echo grape-*.jar)" -DpomFile="$(echo grape-*.pom)"
 cd first

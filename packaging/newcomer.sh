@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Runs the README's commands as a new user would. `./dev systems` starts this in a system that has only git, and sudo
-# unless the user is root. Each step gets a new clone, and the packages that it installs are removed afterwards.
+# Runs the README's commands as a new user would. `./dev systems` starts this in a system that has only git, GCC and
+# Python, and sudo unless the user is root. Each step gets a new clone, and the packages that it installs are removed
+# afterwards.
 #
 # usage: newcomer.sh [demo|test|serve|wheel|pip]...
 set -euo pipefail
@@ -50,7 +51,7 @@ try_wheel() {
 
 try_pip() {
     apt_get update
-    apt_get install g++ python3-dev python3-venv
+    apt_get install binutils libc6-dev
     run_readme "git+$URL"
 }
 

@@ -8,14 +8,6 @@ build_node() {
     npm pack --silent --pack-destination "$PACKAGES/node" "$STAGE/node" >&2
 }
 
-# Debian 12 has no Node.js 20, so the tests use the one of this system.
-add_node_hooks() {
-    local npm
-    npm=$(dirname "$(dirname "$(readlink -f "$(command -v npm)")")")
-    hooks+=("upload $(readlink -f "$(command -v node)") /usr/local/bin/node" 'chmod +x "$1/usr/local/bin/node"'
-        "copy-in $npm /usr/local/lib" 'ln -s ../lib/npm/bin/npm-cli.js "$1/usr/local/bin/npm"')
-}
-
 test_node() {
     local -a hooks=()
     add_node_hooks

@@ -6,10 +6,12 @@ build_python() {
 }
 
 test_python() {
+    local -a hooks=()
+    add_python_hooks
     cp "$PACKAGES"/python/*.whl packaging/server/*.py "$STAGE/test"
     block bindings/python/README.md python > "$STAGE/test/first.py"
     block bindings/python/README.md text > "$STAGE/test/expected.txt"
-    in_debian python3-venv <<'END'
+    in_debian ca-certificates "${hooks[@]}" <<'END'
 python3 -m venv venv
 venv/bin/pip install --quiet ./*.whl
 venv/bin/python first.py | diff expected.txt -

@@ -16,13 +16,6 @@ build_rust() {
     mv "$STAGE"/rust/package/*.crate "$PACKAGES/rust"
 }
 
-# Debian 12 has no Rust 1.85, so the tests use the toolchain of this system.
-add_rust_hooks() {
-    local toolchain
-    toolchain=$(rustc --print sysroot)
-    hooks+=("copy-in $toolchain/bin $toolchain/lib /usr/local")
-}
-
 # With the Debian packages, which pkg-config finds.
 test_rust() {
     local -a hooks=()

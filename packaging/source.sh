@@ -30,21 +30,22 @@ build_source() {
 # test_installations NAME...: runs installations/run.sh. Its system has the toolchains for these names, and neither Meson
 # nor a library that Grape needs.
 test_installations() {
-    local name installed=g++,git,python3
+    local name installed=binutils,ca-certificates,git,libc6-dev
     local -a hooks=()
+    add_gcc_hooks
+    add_python_hooks
     cp --parents packaging/chroot.sh packaging/installations/* packaging/server/small_cluster.py docs/{c,server}.md \
-        bindings/*/README.md "$STAGE/test"
+        packaging/build_tools.txt bindings/*/README.md "$STAGE/test"
     cp -r "$STAGE/repository.git" "$STAGE/test"
     copy_wraps "$STAGE/test/wraps"
     mkdir "$STAGE/test/packages"
     cp -r "$PACKAGES/source" "$STAGE/test/packages"
     for name in "$@"; do
         case $name in
-            pip | pip-server) installed+=,python3-dev,python3-venv ;;
             cargo) cp -r "$PACKAGES/rust" "$STAGE/test/packages" && add_rust_hooks ;;
             npm) add_node_hooks ;;
-            maven) installed+=,default-jdk-headless,maven && write_java_project "$STAGE/test/java" ;;
-            cmake) installed+=,cmake,make ;;
+            maven) add_java_hooks && write_java_project "$STAGE/test/java" ;;
+            cmake) installed+=,make && add_cmake_hooks ;;
             go-get) cp -r "$PACKAGES/go" "$STAGE/test/packages" && add_go_hooks ;;
         esac
     done

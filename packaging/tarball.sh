@@ -13,11 +13,14 @@ build_tarball() {
 }
 
 test_tarball() {
+    local -a hooks=()
+    add_gcc_hooks
+    add_cmake_hooks
     cp "$PACKAGES"/tarball/*.tar.xz "$STAGE/test"
     copy_c_programs
     block docs/sqlite.md sql 1 | grep -v '^.load' > "$STAGE/test/first.sql"
     block docs/sqlite.md text 1 > "$STAGE/test/sql.txt"
-    in_debian cmake,g++,make,pkg-config,sqlite3,xz-utils <<'END'
+    in_debian binutils,libc6-dev,make,pkg-config,sqlite3,xz-utils "${hooks[@]}" <<'END'
 tar -xf grape-*.tar.xz -C /usr/local --strip-components=1
 ldconfig
 bash c_programs.sh

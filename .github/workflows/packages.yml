@@ -23,13 +23,18 @@ jobs:
       matrix:
         package: [tarball, debian, python, node, java, rust, go, source]
     steps:
-      - run: apt-get update && apt-get install --yes git ca-certificates maven default-jdk-headless curl
+      - run: apt-get update && apt-get install --yes git ca-certificates curl
       - uses: actions/checkout@v5
+      - uses: mamba-org/setup-micromamba@v2
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: 25}
+      - uses: stCarolas/setup-maven@v5
+        with: {maven-version: 3.10.3}
       - uses: actions/setup-node@v5
-        with: {node-version: 20, package-manager-cache: false}
+        with: {node-version: 26, package-manager-cache: false}
       - uses: actions/setup-go@v6
-        with: {go-version: "1.24", cache: false}
-      - uses: dtolnay/rust-toolchain@1.90.0
+        with: {go-version: "1.27", cache: false}
+      - uses: dtolnay/rust-toolchain@1.100.0
       - run: git config --global --add safe.directory "$PWD" && ./dev packages ${{ matrix.package }}
       - uses: actions/upload-artifact@v4
         with:
@@ -65,7 +70,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-python@v6
-        with: {python-version: "3.11"}
+        with: {python-version: "3.15"}
       - uses: actions/download-artifact@v5
         with:
           name: wheel-${{ matrix.platform }}
@@ -79,7 +84,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-python@v6
-        with: {python-version: "3.11"}
+        with: {python-version: "3.15"}
       - run: pip wheel --no-deps --wheel-dir build/wheels .
       - run: python packaging/try_wheel.py build/wheels
       - uses: actions/upload-artifact@v4

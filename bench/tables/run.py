@@ -107,7 +107,7 @@ def measure(engine: str, path: str, folder: str) -> dict[str, Any]:
     with subprocess.Popen([sys.executable, __file__, "--child", engine, path, folder], stdout=subprocess.PIPE) as child:
         def watch() -> None:
             while child.poll() is None:
-                peaks[:] = map(max, peaks, memory_of(child.pid))
+                peaks[:] = map(max, peaks, memory_of(child.pid), strict=True)
                 time.sleep(0.02)
         watcher = threading.Thread(target=watch)
         watcher.start()

@@ -1,5 +1,5 @@
 module github.com/grapedb/grape/bindings/go
 
-go 1.24
+go 1.27
 
-require github.com/google/flatbuffers v23.5.26+incompatible
+require github.com/google/flatbuffers v26.12.11+incompatible

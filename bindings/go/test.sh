@@ -4,7 +4,7 @@
 # usage: test.sh LIBRARY_FOLDER    the folder that contains libgrape.so
 source "$(dirname "${BASH_SOURCE[0]}")/../checks.sh"
 cd "$root/bindings/go"
-need go 1.24 version
+need go 1.27 version
 download go mod download
 printf 'Name: grape\nDescription: the library to test\nVersion: 0\nLibs: -L%s -lgrape\n' "$libraries" > "$work/grape.pc"
 echo 'Libs.private: -lsleef -lstdc++ -lm -ldl -lpthread' >> "$work/grape.pc"

@@ -1,12 +1,11 @@
 #!/usr/bin/env bash
-# Builds the Java package and runs all of its tests, with each JDK in /usr/lib/jvm. -Xcheck:jni checks the
-# native code.
+# Builds the Java package and runs all of its tests. -Xcheck:jni checks the native code.
 #
 # usage: test.sh LIBRARY_FOLDER    the folder that contains libgrape.so
 source "$(dirname "${BASH_SOURCE[0]}")/../checks.sh"
 cd "$root/bindings/java"
-need javac 17.0
-need mvn 3.8
+need javac 25
+need mvn 3.10
 # Maven ends before the optimising compiler would pay off.
 export MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}"
 
@@ -23,7 +22,7 @@ cases=(-Xcheck:jni --enable-native-access=ALL-UNNAMED -cp target/classes:target/
 # memory: checks that a direct buffer is not copied. The heap has a fixed size and is in memory from the start,
 # and no code is compiled meanwhile, so that only the library needs more memory.
 memory() {
-    ../memory.sh "$libraries" "$JAVA_HOME/bin/java" -Xms16m -Xmx16m -XX:+AlwaysPreTouch -XX:+UseSerialGC -Xint \
+    ../memory.sh "$libraries" java -Xms16m -Xmx16m -XX:+AlwaysPreTouch -XX:+UseSerialGC -Xint \
         --enable-native-access=ALL-UNNAMED -cp target/classes:target/test-classes io.github.grapedb.Memory
 }
 
@@ -50,19 +49,11 @@ further_platforms() {
 # Only ./dev packages compiles with meson.build.
 for source in native/*.cc; do check grep --quiet "'${source#native/}'" native/meson.build; done
 
-goals=(package animal-sniffer:check)
 rm -rf target/surefire-reports
-for home in $(realpath /usr/lib/jvm/*/ | sort -u); do
-    [ -x "$home/bin/javac" ] || continue
-    export JAVA_HOME=$home
-    echo "$home"
-    check build "${goals[@]}"
-    goals=(surefire:test -Dtest=DatabaseTest) # the classes are built
-    conformance "$JAVA_HOME/bin/java" "${cases[@]}"
-    check jni_errors
-done
-# This also fails if no JDK was found.
+check build package animal-sniffer:check
+conformance java "${cases[@]}"
+check jni_errors
 check without_skips 'Skipped: [1-9]' cat target/surefire-reports/*.txt
 check memory
 check further_platforms
-conformance_through_url "$JAVA_HOME/bin/java" "${cases[@]}"
+conformance_through_url java "${cases[@]}"

@@ -5,8 +5,8 @@
 # $work/java and $work/project, so it changes neither the sources' folders nor the packages that the user has installed.
 build_with_java() {
     local java=$root/bindings/java classes=target/classes/io/github/grapedb native
-    need javac 17.0
-    need mvn 3.8
+    need javac 25
+    need mvn 3.10
     mkdir -p "$work"/java/{src,$classes} "$work/project"
     cp "$java/pom.xml" "$work/java"
     ln -s "$java/native" "$work/java"
@@ -24,9 +24,9 @@ build_with_java() {
   <modules><module>java</module><module>project</module></modules>
 </project>
 END
-    # Maven ends before the optimising compiler would pay off. Debian's Maven leaves a line with a colour code open.
+    # Maven ends before the optimising compiler would pay off.
     MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" mvn --batch-mode --quiet --file "$work/pom.xml" \
-        -Dgrape.libfolder="$libraries" -Dgrape.root="$root" "${@:2}" 2>&1 | tee "$work/build.txt" && echo && return
+        -Dgrape.libfolder="$libraries" -Dgrape.root="$root" "${@:2}" 2>&1 | tee "$work/build.txt" && return
     if grep -q 'Could not transfer artifact' "$work/build.txt"; then skip packages "Maven could not download them"; fi
     return 1
 }

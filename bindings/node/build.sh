@@ -21,7 +21,7 @@ for source in native/*.cc; do
     object=build/$(basename "$source" .cc).o
     objects+=("$object")
     if [ ! "$object" -nt "$source" ] || [ -n "$(find native/*.h build/*.h -newer "$object")" ]; then
-        ${CXX:-g++} -std=c++20 -O2 -fPIC -fvisibility=hidden -Wall -Wextra -Werror -DNAPI_VERSION=8 \
+        ${CXX:-g++} -std=c++23 -O2 -fPIC -fvisibility=hidden -Wall -Wextra -Werror -DNAPI_VERSION=8 \
             -I $root/capi/include -I "$node_headers" -I build -c "$source" -o "$object"
     fi
 done

@@ -4,8 +4,8 @@
 # usage: test.sh LIBRARY_FOLDER    the folder that contains libgrape.so
 source "$(dirname "${BASH_SOURCE[0]}")/../checks.sh"
 cd "$root/bindings/node"
-need node 20.0
-need npm 9.0
+need node 26.0
+need npm 11.0
 [ -d node_modules ] || download npm ci --no-audit --no-fund
 
 # Only ./dev packages compiles with meson.build, and uses the package.json in the root.

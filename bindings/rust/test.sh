@@ -4,7 +4,7 @@
 # usage: test.sh LIBRARY_FOLDER    the folder that contains libgrape.so
 source "$(dirname "${BASH_SOURCE[0]}")/../checks.sh"
 cd "$root/bindings/rust"
-need cargo 1.85
+need cargo 1.100
 download cargo fetch --locked --quiet
 export GRAPE_LIB_DIR=$libraries LD_LIBRARY_PATH=$libraries${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}
 export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-$root/build/rust}

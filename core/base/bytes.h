@@ -27,31 +27,22 @@ inline std::string_view as_text(Bytes bytes) {
 }
 
 template <typename T>
-constexpr T byte_swap(T value) {
-    static_assert(std::is_unsigned_v<T>);
-    if constexpr (sizeof(T) == 1) return value;
-    if constexpr (sizeof(T) == 2) return __builtin_bswap16(value);
-    if constexpr (sizeof(T) == 4) return __builtin_bswap32(value);
-    if constexpr (sizeof(T) == 8) return __builtin_bswap64(value);
-}
-
-template <typename T>
 T load_le(const void* from) {
     T value;
     std::memcpy(&value, from, sizeof(T));
-    if constexpr (std::endian::native == std::endian::big) value = byte_swap(value);
+    if constexpr (std::endian::native == std::endian::big) value = std::byteswap(value);
     return value;
 }
 template <typename T>
 void store_le(void* to, T value) {
-    if constexpr (std::endian::native == std::endian::big) value = byte_swap(value);
+    if constexpr (std::endian::native == std::endian::big) value = std::byteswap(value);
     std::memcpy(to, &value, sizeof(T));
 }
 template <typename T>
 T load_be(const void* from) {
     T value;
     std::memcpy(&value, from, sizeof(T));
-    if constexpr (std::endian::native == std::endian::little) value = byte_swap(value);
+    if constexpr (std::endian::native == std::endian::little) value = std::byteswap(value);
     return value;
 }
 
@@ -63,7 +54,7 @@ void append_le(std::string& out, T value) {
 }
 template <typename T>
 void append_be(std::string& out, T value) {
-    if constexpr (std::endian::native == std::endian::little) value = byte_swap(value);
+    if constexpr (std::endian::native == std::endian::little) value = std::byteswap(value);
     char raw[sizeof(T)];
     std::memcpy(raw, &value, sizeof(T));
     out.append(raw, sizeof(T));

@@ -1,5 +1,5 @@
-// cat(a, b, ...): concatenates strings, characters and numbers into one string, because GCC 12 has
-// no std::format. Thread-safe: pure functions.
+// cat(a, b, ...): concatenates strings, characters and numbers into one string. std::format is
+// larger, and the cross compilers lack it. Thread-safe: pure functions.
 #pragma once
 
 #include <concepts>

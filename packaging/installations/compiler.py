@@ -1,4 +1,4 @@
-#!/usr/bin/python3 -IS
+#!/usr/local/bin/python3 -IS
 """Stands in for cc and c++ in the test system, so that all installations together compile each file once, at -O0.
 
 ccache would compile it for each, because their sources are in different folders. Here an object is used again if the
@@ -61,13 +61,13 @@ def compile_once(compiler: str, arguments: list[str]) -> int:
         os.makedirs(CACHE, exist_ok=True)
         shutil.copy(output, entry)
         with open(entry + ".json", "w", encoding="utf-8") as file:
-            json.dump([(name_in(path, folders), digest(path)) for path in paths_read if not path.startswith("/usr/")],
-                      file)
+            own = [path for path in paths_read if not path.startswith("/usr/") and "/lib/gcc/" not in path]
+            json.dump([(name_in(path, folders), digest(path)) for path in own], file)
     return status
 
 
 if __name__ == "__main__":
-    program = os.path.join("/usr/bin", os.path.basename(sys.argv[0]))
+    program = "/usr/local/bin/g++" if sys.argv[0].endswith("++") else "/usr/local/bin/gcc"
     if {"-o", "-MF", "-c"} <= set(sys.argv):
         sys.exit(compile_once(program, sys.argv[1:]))
     os.execv(program, [program, *sys.argv[1:]])

@@ -165,8 +165,10 @@ go-get_from_package() {
     go clean -modcache
 }
 
-# Debian's Meson is the oldest that Grape supports. It looks for archives only in the main project.
 meson_program() {
+    python3 -m venv ../tools
+    ../tools/bin/pip install --quiet --requirement /test/packaging/build_tools.txt
+    local PATH=$PWD/../tools/bin:$PATH
     block /test/docs/c.md cpp >first.cc
     block /test/docs/c.md meson >meson.build
     meson setup build
@@ -178,14 +180,14 @@ meson_from_git() {
     mkdir subprojects
     block /test/docs/c.md ini | sed "s,URL,$URL," >subprojects/grape.wrap
     cp -r /test/wraps subprojects/packagecache
-    with_package meson meson_program
+    meson_program
 }
 
 meson_from_package() {
     mkdir -p subprojects/grape
     tar -xf "$ARCHIVE" -C subprojects/grape --strip-components=1
     cp -r subprojects/grape/subprojects/packagecache subprojects
-    with_package meson meson_program
+    meson_program
 }
 
 check_empty() {

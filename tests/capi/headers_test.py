@@ -14,9 +14,9 @@ import tempfile
 HEADERS, HPP, EXAMPLES = sys.argv[1:4]
 FLAGS = ["-pedantic", "-Wall", "-Wextra", "-Wconversion", "-Wshadow", "-Wstrict-prototypes",
          "-Werror", "-fsyntax-only"]
-C = ["c99", "c11"]
-CXX = ["c++11", "c++17", "c++20"]
-COMPILERS = [("gcc", "c", C), ("clang", "c", C), ("g++", "c++", CXX), ("clang++", "c++", CXX)]
+C = ["c99", "c11", "c23"]
+CXX = ["c++11", "c++17", "c++20", "c++23"]
+COMPILERS = [("gcc", "c", C), ("clang-22", "c", C), ("g++", "c++", CXX), ("clang++-22", "c++", CXX)]
 
 passed = failed = 0
 skipped = []
@@ -89,7 +89,7 @@ def main():
         if language == "c":
             compile_text(compiler, language, "c99", example_of_header(), "example of grape.h")
         else:
-            for standard in ("c++17", "c++20"):
+            for standard in ("c++17", "c++20", "c++23"):
                 text = open(EXAMPLES, encoding="utf-8").read()
                 compile_text(compiler, language, standard, text, "grape.hpp")
     read_with_cffi()

@@ -75,16 +75,13 @@ def scenario(options, folder, *command):
 
 def javascript(script, options):
     folder = copy("javascript")
-    if not is_installed("node", (22, 0)) and shutil.which("micromamba"):
-        download(folder, "micromamba", "create", "--quiet", "--yes", "--prefix", os.path.join(BUILD, "node"),
-                 "--channel", "conda-forge", "nodejs=24")
-    need("node", 22, 0)
+    need("node", 26, 0)
     download(folder, "npm", "install", "--no-audit", "--no-fund", "--loglevel=error")
     scenario(options, folder, "node", script)
 
 
 def go(options):
-    need("go", 1, 25)
+    need("go", 1, 27)
     folder = copy("go")
     download(folder, "go", "mod", "download")
     run(["go", "build"], folder)
@@ -92,7 +89,7 @@ def go(options):
 
 
 def rust(options):
-    need("cargo", 1, 88)
+    need("cargo", 1, 100)
     folder = copy("rust")
     download(folder, "cargo", "fetch", "--quiet")
     run(["cargo", "build", "--quiet", "--target-dir", "target"], folder)
@@ -100,8 +97,8 @@ def rust(options):
 
 
 def java(options):
-    need("javac", 17, 0)
-    need("mvn", 3, 8)
+    need("javac", 25, 0)
+    need("mvn", 3, 10)
     folder = copy("java")
     shutil.rmtree(os.path.join(folder, "target"), ignore_errors=True)
     download(folder, "mvn", "--batch-mode", "--quiet", "dependency:copy-dependencies")

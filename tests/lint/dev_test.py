@@ -36,7 +36,7 @@ def test_help_needs_no_gnu_tools(without_apt):
 def test_a_system_without_apt_learns_all_that_it_lacks_and_nothing_else(without_apt):
     demo, serve = (run(ROOT / "dev", verb, env=without_apt) for verb in ("demo", "serve"))
     assert demo.returncode == serve.returncode == 1
-    assert [line.split()[2] for line in demo.stdout.splitlines()[1:]] == ["meson", "ninja", "python3"]
+    assert [line.split()[2] for line in demo.stdout.splitlines()[1:]] == ["python3"]
     assert "the library libuv" in serve.stdout and "the program protoc" in serve.stdout
 
 

@@ -87,7 +87,7 @@ class Scripts(InFolder):
 
 class ClangTidy(InFolder):
     def tidy(self, files):
-        command = {"file": "a-unity0.cpp", "command": "g++ -I.. -std=c++20 -DZERO=0 -Wno-subobject-linkage"}
+        command = {"file": "a-unity0.cpp", "command": "g++ -I.. -std=c++23 -DZERO=0 -Wno-subobject-linkage"}
         self.write({"build/compile_commands.json": json.dumps([command]),
                     "build/a-unity0.cpp": f"#include<{self.root}/a/old.cc>\n#include<{self.root}/a/new.cc>\n"})
         with mock.patch.object(tidy, "CACHE", self.root / "build"):

@@ -12,7 +12,7 @@ sys.path.insert(0, str(ROOT / "tools/lint"))
 
 from linters import BUILD
 
-FLAGS = ["-std=c++20", "-Wall", "-Wextra", "-Wconversion", "-Wshadow", "-Werror", "-D_FILE_OFFSET_BITS=64", f"-I{ROOT}"]
+FLAGS = ["-std=c++23", "-Wall", "-Wextra", "-Wconversion", "-Wshadow", "-Werror", "-D_FILE_OFFSET_BITS=64", f"-I{ROOT}"]
 MINGW = "x86_64-w64-mingw32-g++-posix"
 
 

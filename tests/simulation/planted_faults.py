@@ -105,7 +105,7 @@ def compile_source(folder, source):
     """Returns the object file. Headers are taken from the copy if it has them."""
     output = folder / (source.name + ".o")
     command = [os.environ.get("CC", "cc")] if source.suffix == ".c" else [
-        os.environ.get("CXX", "c++"), "-std=c++20"]
+        os.environ.get("CXX", "c++"), "-std=c++23"]
     subprocess.run([*command, "-O1", "-w", f"-I{folder}", f"-I{ROOT}", *RAFT_FLAGS,
                     "-c", source, "-o", output], check=True)
     return output

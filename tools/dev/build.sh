@@ -8,15 +8,33 @@ export CCACHE_BASEDIR=$ROOT CCACHE_NOHASHDIR=1
 WERROR=-Dwerror=false
 [ -z "${GRAPE_WERROR:-}" ] || WERROR=-Dwerror=true
 
+export PATH=$BUILD/build-tools/bin:$PATH
+
+# Installs Meson and ninja. Debian's Meson does not know C++23.
+need_meson() {
+    local folder=$BUILD/build-tools tool
+    cmp -s packaging/build_tools.txt "$folder/installed" && return
+    say "installing Meson and ninja into build/build-tools"
+    rm -rf "$folder"
+    python3 -m venv "$folder/python" >&2 || fail "python3 -m venv failed"
+    "$folder/python/bin/pip" install --quiet --disable-pip-version-check --requirement packaging/build_tools.txt >&2 ||
+        fail "pip could not install packaging/build_tools.txt"
+    mkdir "$folder/bin"
+    for tool in meson ninja; do ln -s "../python/bin/$tool" "$folder/bin/$tool"; done
+    cp packaging/build_tools.txt "$folder/installed"
+    hash -r
+}
+
 # need_wraps [NAME...]: downloads and unpacks the wraps subprojects/grape-NAME.wrap, or all of them.
 need_wraps() {
+    need_meson
     python3 -B tools/dev/wraps.py "$CACHE/wraps" "$@" || fail "the sources of a library are missing, see above"
 }
 
 # with_compiler gcc|clang COMMAND...: runs the command with CC and CXX. A system without gcc uses its own compiler.
 with_compiler() {
     local c=gcc cpp=g++ cache=""
-    if [ "$1" = clang ]; then c=clang cpp=clang++; elif ! has g++; then c=cc cpp=c++; fi
+    if [ "$1" = clang ]; then c=clang-22 cpp=clang++-22; elif ! has g++; then c=cc cpp=c++; fi
     # ccache is named here because Meson looks for it only when CC and CXX are unset.
     if has ccache; then cache="ccache "; fi
     CC=$cache$c CXX=$cache$cpp "${@:2}"
@@ -72,6 +90,8 @@ build() {
 # The code as it is shipped.
 RELEASE=(-Dbuildtype=release -Ddebug_checks=false -Dtests=false -Dsleef=enabled)
 has_apt || RELEASE+=(-Dsleef=auto)
+# Packages must also run where the system's libstdc++ is older than the compiler.
+PACKAGED=("${RELEASE[@]}" "-Dcpp_link_args=-static-libstdc++ -Wl,--exclude-libs,libstdc++.a")
 # The server contains libraft, because many systems have only an older version.
 WITH_CLUSTER=(-Dcluster=enabled -Dforce_fallback_for=raft)
 

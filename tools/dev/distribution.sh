@@ -10,7 +10,7 @@ declare -A PACKAGE_PARTS=([tarball]=tarball [debian]=debian [python]=python [nod
     [rust]="debian rust" [go]="debian go" [pip]=source [cargo]="source rust" [npm]=source [maven]=source
     [pip-server]=source [go-get]="source go" [cmake]=source [meson]=source)
 # Programs that ./dev does not install, because Debian 12 has older versions, or its users have their own.
-declare -A PACKAGE_TOOLS=([node]=npm [npm]=npm [java]=mvn [rust]=cargo [cargo]=cargo [go]=go [go-get]=go)
+declare -A PACKAGE_TOOLS=([node]=npm [npm]=npm [java]=mvn [maven]=mvn [rust]=cargo [cargo]=cargo [go]=go [go-get]=go)
 
 verb_packages() {
     local name parts=" "
@@ -30,12 +30,13 @@ verb_packages() {
     STAGE="$BUILD/package-stage" # temporary files
     VERSION=$(awk -F"'" '/^  version:/ { print $2; exit }' meson.build)
     source packaging/chroot.sh
+    source packaging/toolchains.sh
     for name in "${ALL_PACKAGES[@]}"; do source "packaging/$name.sh"; done
 
     rm -rf "$STAGE"
     if [[ $parts =~ tarball|debian ]]; then
         need_packages "${SERVER_PACKAGES[@]}" debhelper dpkg-dev lintian patchelf
-        configure package-objects gcc "${RELEASE[@]}" --prefix=/usr
+        configure package-objects gcc "${PACKAGED[@]}" --prefix=/usr
     fi
     for name in "${ALL_PACKAGES[@]}"; do
         [[ $parts == *" $name "* ]] || continue

@@ -27,7 +27,7 @@ def describe(root: Path, version: str, tag: str) -> None:
         shutil.copy(name, folder / "licenses")
     (folder / "METADATA").write_bytes(bytes(StandardMetadata.from_pyproject(settings).as_rfc822()))
     (folder / "WHEEL").write_text(
-        f"Wheel-Version: 1.0\nGenerator: grape\nRoot-Is-Purelib: false\nTag: cp311-abi3-{tag}\n", encoding="utf-8")
+        f"Wheel-Version: 1.0\nGenerator: grape\nRoot-Is-Purelib: false\nTag: cp314-abi3-{tag}\n", encoding="utf-8")
     scripts = "".join(f"{name} = {function}\n" for name, function in project["scripts"].items())
     (folder / "entry_points.txt").write_text(f"[console_scripts]\n{scripts}", encoding="utf-8")
 

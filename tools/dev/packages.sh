@@ -3,27 +3,27 @@
 # If all packages are installed, this only runs dpkg-query and does not use the network. Where releases differ, an entry
 # has alternatives and versions, in the form of `apt-get satisfy`.
 
-BUILD_PACKAGES=(g++ ccache meson ninja-build pkg-config python3 ca-certificates
+BUILD_PACKAGES=(g++ ccache pkg-config python3 python3-venv ca-certificates
     libsnappy-dev liblz4-dev libxxhash-dev
     libutf8proc-dev libstemmer-dev libsleef-dev
     libflatbuffers-dev flatbuffers-compiler libcli11-dev zlib1g-dev libsqlite3-dev)
 SERVER_PACKAGES=("${BUILD_PACKAGES[@]}" libuv1-dev libnghttp2-dev "libboost-dev (>= 1.81) | libboost1.81-dev" libssl-dev
     libprotobuf-dev protobuf-compiler libyaml-cpp-dev libarchive-dev libzstd-dev)
-TEST_PACKAGES=("${SERVER_PACKAGES[@]}" libgtest-dev libjson-c-dev python3-venv python3-dev curl openssl
+TEST_PACKAGES=("${SERVER_PACKAGES[@]}" libgtest-dev libjson-c-dev python3-dev curl openssl
     libcurl4-openssl-dev)
 # clang-tidy reads the headers of all libraries.
 LINT_PACKAGES=("${TEST_PACKAGES[@]}" git shellcheck libbenchmark-dev libleveldb-dev g++-mingw-w64-x86-64-posix)
 # Other versions give other results. A release that lacks them skips their checks.
 PINNED_LINTERS=(clang-format-14 clang-tidy-22)
 # The engines that Grape is compared with are compiled in a Python virtual environment.
-BENCH_PACKAGES=("${BUILD_PACKAGES[@]}" libbenchmark-dev python3-venv python3-dev)
-SANITIZER_PACKAGES=("${TEST_PACKAGES[@]}" clang libclang-rt-dev llvm)
+BENCH_PACKAGES=("${BUILD_PACKAGES[@]}" libbenchmark-dev python3-dev)
+SANITIZER_PACKAGES=("${TEST_PACKAGES[@]}" clang-22 libclang-rt-22-dev llvm-22)
 
 # How a system without apt shows that it has a package: by a program, a module of pkg-config or a header. The other
 # packages are optional, or Meson compiles them from their wraps.
-declare -A PROGRAM_OF=([g++]=c++ [meson]=meson [ninja-build]=ninja [pkg-config]=pkg-config [python3]=python3
-    [protobuf-compiler]=protoc [curl]=curl [openssl]=openssl [git]=git [clang]=clang++ [mandoc]=mandoc [sqlite3]=sqlite3
-    [abigail-tools]=abidiff [softhsm2]=softhsm2-util [chromium-driver]=chromedriver [mmdebstrap]=mmdebstrap)
+declare -A PROGRAM_OF=([g++]=c++ [pkg-config]=pkg-config [python3]=python3
+    [protobuf-compiler]=protoc [curl]=curl [openssl]=openssl [git]=git [clang-22]=clang++-22 [mandoc]=mandoc
+    [sqlite3]=sqlite3 [abigail-tools]=abidiff [softhsm2]=softhsm2-util [chromium-driver]=chromedriver [mmdebstrap]=mmdebstrap)
 declare -A MODULE_OF=([libuv1-dev]=libuv [libnghttp2-dev]=libnghttp2 [libssl-dev]=openssl [libprotobuf-dev]=protobuf
     [libyaml-cpp-dev]=yaml-cpp [libarchive-dev]=libarchive [libcurl4-openssl-dev]=libcurl [libzstd-dev]=libzstd
     [libgtest-dev]=gtest [libbenchmark-dev]=benchmark)
@@ -44,7 +44,7 @@ check_equivalents() {
         elif [ -n "${MODULE_OF[$name]:-}" ] && has pkg-config; then
             pkg-config --exists "${MODULE_OF[$name]}" || missing+=$'\n'"  the library ${MODULE_OF[$name]} (Debian: $name)"
         elif [ -n "${HEADER_OF[$name]:-}" ] && has c++; then
-            c++ -std=c++20 -E -x c++ - <<<"#include <${HEADER_OF[$name]}>" &>/dev/null ||
+            c++ -std=c++23 -E -x c++ - <<<"#include <${HEADER_OF[$name]}>" &>/dev/null ||
                 missing+=$'\n'"  the header ${HEADER_OF[$name]} (Debian: $name)"
         elif [ -n "${PYTHON_CHECK_OF[$name]:-}" ] && has python3; then
             python3 -c "${PYTHON_CHECK_OF[$name]}" 2>/dev/null || missing+=$'\n'"  a part of Python (Debian: $name)"

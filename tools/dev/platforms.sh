@@ -7,9 +7,8 @@ PLATFORMS=(glibc-x64 glibc-arm64 musl-x64 musl-arm64 armhf windows macos edge we
 KITS=$BUILD/platforms # toolchains, and parts of the other systems
 EDGE_BYTES_MAX=4000000
 
-# Debian's Meson does not know zig.
 need_platform_tools() {
-    need_packages "${BUILD_PACKAGES[@]}" python3-venv
+    need_packages "${BUILD_PACKAGES[@]}"
     [ -x "$KITS/tools/bin/pip" ] || python3 -m venv "$KITS/tools" || fail "python3 -m venv failed"
     "$KITS/tools/bin/pip" install --quiet --disable-pip-version-check --requirement tools/dev/platforms.txt ||
         fail "pip could not install tools/dev/platforms.txt"
@@ -101,7 +100,7 @@ test_wheel() {
     source packaging/chroot.sh
     rm -rf "$folder"
     "$KITS/tools/bin/pip" install --quiet --disable-pip-version-check --target "$folder" --platform "$tag" \
-        --platform "${tag/_2_28_/_2_17_}" --python-version 3.11 --only-binary :all: "$BUILD"/wheels/*-"$tag".whl "numpy<2"
+        --platform "${tag/_2_28_/_2_17_}" --python-version 3.14 --only-binary :all: "$BUILD"/wheels/*-"$tag".whl
     block bindings/python/README.md python >"$folder/first.py"
     (cd "$folder" && "$@" first.py </dev/null 2>&1 | tr -d '\r') | diff <(block bindings/python/README.md text) - ||
         fail "the wheel for $tag does not work"
@@ -126,32 +125,32 @@ test_musl_wheel() {
 # same on all 64-bit Linux systems.
 linux_build() {
     local sleef=$KITS/sleef-$2/flat
-    from_conda python linux-64 python=3.11
+    from_conda python linux-64 python=3.14
     need_sleef "$2"
-    cross_build "$1" "pkg_config_libdir = '$sleef'"$'\n'"python_include = '$KITS/python/include/python3.11'" \
+    cross_build "$1" "pkg_config_libdir = '$sleef'"$'\n'"python_include = '$KITS/python/include/python3.14'" \
         -Dsleef=enabled -Dpython=true
     make_wheel "$1" "$3" "$sleef/libsleef.so.3"
 }
 
 run_on_glibc-x64() {
     local glibc=$KITS/glibc-x64/x86_64-conda-linux-gnu/sysroot/lib64 loader
-    from_conda glibc-x64 linux-64 sysroot_linux-64=2.28 python=3.11
+    from_conda glibc-x64 linux-64 sysroot_linux-64=2.28 python=3.14
     loader="$glibc/ld-linux-x86-64.so.2 --inhibit-cache --library-path $glibc"
     linux_build glibc-x64 amd64 manylinux_2_28_x86_64
     test_through glibc-x64 "$loader:$KITS/sleef-amd64/flat"
     # shellcheck disable=SC2086 # the loader has arguments
-    test_wheel glibc-x64 manylinux_2_28_x86_64 $loader:"$KITS/glibc-x64/lib" "$KITS/glibc-x64/bin/python3.11"
+    test_wheel glibc-x64 manylinux_2_28_x86_64 $loader:"$KITS/glibc-x64/lib" "$KITS/glibc-x64/bin/python3.14"
 }
 
 run_on_glibc-arm64() {
     local -a qemu=(qemu-aarch64-static -L "$KITS/glibc-arm64/aarch64-conda-linux-gnu/sysroot")
     need_packages qemu-user-static
     from_conda glibc-arm64 linux-64 sysroot_linux-aarch64=2.28
-    from_conda arm64-python linux-aarch64 python=3.11
+    from_conda arm64-python linux-aarch64 python=3.14
     linux_build glibc-arm64 arm64 manylinux_2_28_aarch64
     test_through glibc-arm64 "${qemu[*]} -E LD_LIBRARY_PATH=$KITS/sleef-arm64/flat"
     test_wheel glibc-arm64 manylinux_2_28_aarch64 "${qemu[@]}" -E LD_LIBRARY_PATH="$KITS/arm64-python/lib" \
-        "$KITS/arm64-python/bin/python3.11"
+        "$KITS/arm64-python/bin/python3.14"
 }
 
 run_on_musl-x64() {
@@ -184,7 +183,7 @@ run_on_armhf() {
 run_on_windows() {
     local python=$KITS/windows-python
     need_packages g++-mingw-w64-x86-64-posix wine wine64
-    from_conda windows-python win-64 python=3.11
+    from_conda windows-python win-64 python=3.14
     cross_build windows "python_include = '$python/include'"$'\n'"python_library = '$python/python3.dll'" -Dpython=true
     export WINEPREFIX=$KITS/wine WINEDEBUG=-all WINEDLLOVERRIDES='mscoree,mshtml=' LC_ALL=C.UTF-8
     [ -d "$WINEPREFIX" ] || wine wineboot --init
@@ -201,7 +200,7 @@ run_on_windows() {
 }
 
 set_strict_files() {
-    "$KITS/tools/bin/meson" configure "$BUILD/$1" -Dstrict_files="$2" >/dev/null
+    meson configure "$BUILD/$1" -Dstrict_files="$2" >/dev/null
     PATH=$KITS/tools/bin:$PATH build "$1"
 }
 

@@ -56,6 +56,9 @@ try_system() {
     local version account run="bash newcomer.sh ${*:2}" installed=git
     IFS=- read -r _ version account <<<"$1"
     local kept=$CACHE/systems/debian-$version
+    local -a hooks=()
+    add_gcc_hooks
+    add_python_hooks
     mkdir -p "$kept"
     if [ "$account" = user ]; then
         installed+=,sudo,passwd
@@ -67,7 +70,7 @@ try_system() {
     # shellcheck disable=SC2016 # mmdebstrap sets $1
     DEBIAN=${DEBIAN_CODENAMES[$version]} AFTERWARDS="sync-out /test/.cache/ccache '$kept'" \
         in_debian "$installed" 'mkdir -p "$1/test/.cache/ccache"' "sync-in '$kept' /test/.cache/ccache" \
-        <<<"chown -R root: /test; $run"
+        "${hooks[@]}" <<<"chown -R root: /test; $run"
 }
 
 # verb_systems [NAME...] [-- STEP...]
@@ -83,6 +86,8 @@ verb_systems() {
     need_packages git mmdebstrap uidmap "debian-archive-keyring (>= 2023.3+deb12u2)"
     # shellcheck source=packaging/chroot.sh
     source packaging/chroot.sh
+    # shellcheck source=packaging/toolchains.sh
+    source packaging/toolchains.sh
     rm -rf "$STAGE"
     git clone --quiet --bare --no-local --single-branch . "$STAGE/test/repository.git"
     cp packaging/newcomer.sh "$STAGE/test"

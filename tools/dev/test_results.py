@@ -112,7 +112,7 @@ def add_printed(outcome, name, output):
 
 def read_headlines(name, output):
     """Returns the lines that are shown even if all cases passed: those that start with the name of the
-    program and a colon. Equal lines count once: the cases for Java run with each JDK."""
+    program and a colon. Equal lines count once."""
     return list(dict.fromkeys(line for line in output.splitlines() if line.startswith(name + ": ")))
 
 

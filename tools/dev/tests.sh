@@ -13,7 +13,7 @@ need_test_packages() {
         scripts) need_packages git softhsm2 iproute2 nftables mandoc zsh fish sqlite3 ;;
         browser) need_packages chromium-driver ;;
         linters)
-            need_packages "${LINT_PACKAGES[@]}" abigail-tools clang
+            need_packages "${LINT_PACKAGES[@]}" abigail-tools clang-22
             need_pinned_linters
             ;;
     esac

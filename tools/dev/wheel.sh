@@ -17,7 +17,7 @@ verb_wheel() {
     local tools=$WHEEL_TOOLS out="$BUILD/wheel" built
     rm -rf "$out"
     say "compiling the wheel, which takes some minutes"
-    local -a options=("$WERROR" "${RELEASE[@]}" "${WITH_CLUSTER[@]}" -Dpython_server=static -Dsqlite=enabled)
+    local -a options=("$WERROR" "${PACKAGED[@]}" "${WITH_CLUSTER[@]}" -Dpython_server=static -Dsqlite=enabled)
     PATH="$tools/bin:$PATH" with_compiler gcc \
         "$tools/bin/pip" wheel --quiet --disable-pip-version-check --no-deps --no-build-isolation \
         --wheel-dir "$out/unstripped" --config-settings=build-dir="$BUILD/wheel-objects" \

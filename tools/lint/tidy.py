@@ -54,7 +54,7 @@ def read_commands(tree: Tree, build: Path) -> dict[str, Command]:
 
 def default_command(tree: Tree, path: str) -> Command:
     """Returns flags for a file that Meson does not compile, such as the native code for Java and Node.js."""
-    flags = ["-std=c99" if path.endswith(".c") else "-std=c++20", "-I.", "-Ischema"]
+    flags = ["-std=c23" if path.endswith(".c") else "-std=c++23", "-I.", "-Ischema"]
     flags += [f"-I{tree.root}/{folder}" for folder in ("", "capi/include", "bindings/cpp")]
     if path.startswith("subprojects/packagefiles/"):
         library = f"subprojects/grape-{path.split('/')[2]}-*/*"

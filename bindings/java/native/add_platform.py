@@ -103,7 +103,7 @@ def add_platform(build: Path, platforms: Path) -> Path:
         folder = Path(temporary)
         shutil.copyfile(built, folder / library)
         linked = stand_in(compiler, folder / library) if system == "darwin" else folder / library
-        subprocess.run([*compiler, "-std=c++20", "-O2", "-DNDEBUG", "-fvisibility=hidden", "-shared", "-s", *flags,
+        subprocess.run([*compiler, "-std=c++23", "-O2", "-DNDEBUG", "-fvisibility=hidden", "-shared", "-s", *flags,
                         *include_flags(how["parameters"]), *sorted(HERE.glob("*.cc")), linked, "-o", folder / native],
                        cwd=build, check=True)
         if system == "linux":

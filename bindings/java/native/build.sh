@@ -42,7 +42,7 @@ mkdir -p "$package/$platform"
 out=$(realpath "$package/$platform")
 if [ "$1" = none ]; then
     rm -f "$out"/*
-    command -v python3 >/dev/null || { echo "compiling Grape needs python3, version 3.9 or later" >&2; exit 1; }
+    command -v python3 >/dev/null || { echo "compiling Grape needs python3, version 3.14 or later" >&2; exit 1; }
     exec python3 "$root/install.py" --binding java --prefix "$out" --work "$2/../native" -Djdk="$java_home"
 fi
 [ -e "$out/libgrape.so.0" ] || rm -f "$out/libgrapejni.so" # It has another library inside.
@@ -58,7 +58,7 @@ fi
 generated=$(mktemp -d)
 trap 'rm -rf "$generated"' EXIT
 flatc --cpp --scoped-enums -o "$generated/schema" schema/common.fbs schema/reply.fbs schema/request.fbs
-g++ -std=c++20 -O2 -Wall -Wextra -Werror -fPIC -fvisibility=hidden -shared \
+g++ -std=c++23 -O2 -Wall -Wextra -Werror -fPIC -fvisibility=hidden -shared \
     -I. -Icapi/include -isystem "$generated" -isystem "$java_home/include" \
     -isystem "$java_home/include/linux" bindings/java/native/*.cc "${link[@]}" \
     -Wl,-z,nodelete -o "$out/libgrapejni.so"

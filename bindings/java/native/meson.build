@@ -1,6 +1,6 @@
 # The native code with the library inside. install.py makes Grape a subproject of a copy of this folder. build.sh
 # compiles the same files for a library that is already built.
-project('grape-java', 'cpp', default_options: ['cpp_std=c++20', 'unity=on', 'unity_size=100', 'strip=true'])
+project('grape-java', 'cpp', default_options: ['cpp_std=c++23', 'unity=on', 'unity_size=100', 'strip=true'])
 
 jni_args = []
 if get_option('jdk') != ''

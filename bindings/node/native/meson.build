@@ -1,6 +1,6 @@
 # The addon with the library inside, for `npm install` from the repository. install.py makes Grape a subproject of a
 # copy of this folder. ../build.sh compiles the same files for a library that is already built.
-project('grape-node', 'cpp', default_options: ['cpp_std=c++20', 'unity=on', 'unity_size=100', 'strip=true'])
+project('grape-node', 'cpp', default_options: ['cpp_std=c++23', 'unity=on', 'unity_size=100', 'strip=true'])
 
 grape = subproject('grape')
 shared_module('grapedb',

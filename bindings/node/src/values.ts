@@ -31,11 +31,8 @@ export type Vector = DenseVector | readonly DenseVector[] | SparseVector | Text;
 /** One vector, which is the unnamed one, or vectors by name. */
 export type NamedVector = Vector | { [name: string]: Vector };
 
-/** A Float16Array, which Node.js 24 and later have. */
-export type HalfArray =
-  ArrayBufferView & { readonly length: number; readonly [Symbol.toStringTag]: 'Float16Array' };
 /** The vectors of several points: a list, or one array with all vectors one after another. */
-export type VectorColumn = readonly Vector[] | Float32Array | HalfArray | Uint8Array | Int8Array;
+export type VectorColumn = readonly Vector[] | Float32Array | Float16Array | Uint8Array | Int8Array;
 /** Points in columns: element i of each column belongs to point i. */
 export interface Columns {
   ids: PointIds;

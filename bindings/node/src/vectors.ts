@@ -2,7 +2,7 @@
 import { GrapeError } from './errors.js';
 import { checkConditions } from './json.js';
 import type { BlobArray } from './native.js';
-import type { Columns, HalfArray, PointIds, VectorColumn } from './values.js';
+import type { Columns, PointIds, VectorColumn } from './values.js';
 
 type Numbers = readonly number[] | Float32Array | Uint8Array | Int8Array;
 
@@ -145,8 +145,8 @@ export function idsJson(ids: PointIds, blobs: Blobs): unknown {
   return typeof ids === 'object' ? Array.from<unknown, unknown>(ids, idJson) : ids;
 }
 
-function isHalfArray(column: ArrayBufferView): column is HalfArray {
-  return (column as HalfArray)[Symbol.toStringTag] === 'Float16Array';
+function isHalfArray(column: ArrayBufferView): column is Float16Array {
+  return (column as Float16Array)[Symbol.toStringTag] === 'Float16Array';
 }
 
 /** Returns a typed array in a form that the library reads. Only other types are copied. */

@@ -211,8 +211,7 @@ test('columns can have small numbers', async () => {
   const db = await open(':memory:');
   const small = await db.createCollection('small', { vectors: {
     half: { ...vectors, datatype: 'float16' }, byte: { ...vectors, datatype: 'uint8' } } });
-  // Only Node.js 24 and later have a Float16Array. This one has the bits of 1 and -2.
-  const half = Object.defineProperty(new Uint16Array([0x3c00, 0xc000]), Symbol.toStringTag, { value: 'Float16Array' });
+  const half = new Float16Array([1, -2]);
   await small.upsert({ ids: [1], vectors: { half, byte: new Uint8Array([3, 255]) } });
   const point = await small.get(1, { with_vector: true });
   assert.deepEqual(point.vectors, { half: new Float32Array([1, -2]), byte: new Float32Array([3, 255]) });

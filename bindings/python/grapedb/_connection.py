@@ -96,7 +96,7 @@ def _log(level: int, message: str) -> None:
 
 class _Lazy(Generic[R]):
     """An attribute that is computed when it is missing. If several threads do so, all get the first result.
-    The lock of `functools.cached_property` in Python 3.11 could be held during a fork."""
+    With `functools.cached_property`, each would get its own."""
 
     def __init__(self, compute: Callable[[Any], R]) -> None:
         self._compute = compute

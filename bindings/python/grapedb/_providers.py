@@ -6,15 +6,13 @@ import copy
 import logging
 import re
 import urllib.parse
-from typing import Any, TypeVar
+from typing import Any
 
 import numpy as np
 import numpy.typing as npt
 
 from ._service import (AZURE_API_VERSION, GEMINI_DOCUMENT_PREFIX, GEMINI_QUERY_PREFIX, PREFIXED_GEMINI, PREFIXED_SUFFIX,
                        PROVIDERS, Service)
-
-T = TypeVar("T")
 
 _SEARCH = "Represent this sentence for searching relevant passages: "
 # A part of the name of a model, and the prefixes of its passages and its queries. The first match counts.
@@ -116,7 +114,7 @@ def gemini(model: str, key: str, *, url: str = PROVIDERS["gemini"][0], **options
     return service
 
 
-def by_name(name: str, embedder: T) -> dict[str, T | Service]:
+def by_name[T](name: str, embedder: T) -> dict[str, T | Service]:
     """Returns the models that `register_embedder()` registers. A collection knows only the name of its model, so
     vectors with and without prefixes need different names."""
     if not (isinstance(embedder, _Gemini) and embedder.has_default_prefixes and isinstance(name, str)

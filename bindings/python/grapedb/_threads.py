@@ -8,12 +8,8 @@ import functools
 import weakref
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from typing import ParamSpec, TypeVar
 
 from . import _native
-
-P = ParamSpec("P")
-R = TypeVar("R")
 
 #: Far more than there are cores, because calls can wait for models. A thread starts only if all others are busy.
 _THREADS_MAX = 256
@@ -21,7 +17,7 @@ _THREADS_MAX = 256
 _pools: weakref.WeakKeyDictionary[asyncio.AbstractEventLoop, ThreadPoolExecutor] = weakref.WeakKeyDictionary()
 
 
-async def in_thread(function: Callable[P, R], *args: P.args, **kwargs: P.kwargs) -> R:
+async def in_thread[**P, R](function: Callable[P, R], *args: P.args, **kwargs: P.kwargs) -> R:
     """Like `asyncio.to_thread()`, but without the default executor. Cancelling it stops the running and later
     calls that `function` makes to the library."""
     loop = asyncio.get_running_loop()

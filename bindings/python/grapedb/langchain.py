@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import uuid
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import Any, Self, TypeVar
+from typing import Any, Self
 
 import numpy as np
 from langchain_core.documents import Document
@@ -20,7 +20,6 @@ from .errors import InvalidError, NotFoundError, UnsupportedError
 from .filters import Field, Filter
 from .results import Hit, Point
 
-T = TypeVar("T")
 MetadataFilter = Mapping[str, Any] | Filter | str | None
 
 
@@ -119,7 +118,7 @@ class GrapeVectorStore(VectorStore):
         return lambda cosine: min(max((cosine + 1) / 2, 0.0), 1.0)
 
 
-def _if_created(call: Callable[[], list[T]]) -> list[T]:
+def _if_created[T](call: Callable[[], list[T]]) -> list[T]:
     """Returns the result of the call, or an empty list if the collection does not exist yet."""
     try:
         return call()
@@ -129,7 +128,7 @@ def _if_created(call: Callable[[], list[T]]) -> list[T]:
         return []
 
 
-def _one_for_each(texts: list[str], values: Iterable[T] | None, name: str) -> list[T | None]:
+def _one_for_each[T](texts: list[str], values: Iterable[T] | None, name: str) -> list[T | None]:
     given: list[T | None] = [None] * len(texts) if values is None else as_list(values, name)
     if len(given) != len(texts):
         raise InvalidError(f"{name}: expected one for each of the {len(texts)} texts, got {len(given)}")

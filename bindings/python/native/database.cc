@@ -27,11 +27,9 @@ void log(void* ctx, int32_t level, const char* message) {
     const Callback callback;
     const Ref text(
         PyUnicode_DecodeUTF8(message, static_cast<Py_ssize_t>(std::strlen(message)), "replace"));
-    const auto call = [&] {
-        return PyObject_CallFunction(static_cast<PyObject*>(ctx), "iO", level, text.get());
-    };
-    const Ref done(text ? without_unwinding(call) : nullptr);
-    if (!done) PyErr_WriteUnraisable(static_cast<PyObject*>(ctx));
+    auto* const logger = static_cast<PyObject*>(ctx);
+    const Ref done(text ? PyObject_CallFunction(logger, "iO", level, text.get()) : nullptr);
+    if (!done) PyErr_WriteUnraisable(logger);
 }
 
 void free_object(void* ctx) {

@@ -61,8 +61,7 @@ bool JsonPrinter::print(PyObject* value, int depth) {
         PyList_Check(value) || PyTuple_Check(value)) {
         return false;
     }
-    const Ref converted(
-        without_unwinding([&] { return PyObject_CallFunctionObjArgs(convert_, value, nullptr); }));
+    const Ref converted(PyObject_CallFunctionObjArgs(convert_, value, nullptr));
     return converted && print(converted.get(), depth + 1);
 }
 

@@ -1,9 +1,8 @@
 // Python's stable ABI, and the few helpers that all files of the extension module use. The module
-// works with CPython 3.11 and later versions.
+// works with CPython 3.14 and later versions.
 #pragma once
 
-#define PY_SSIZE_T_CLEAN
-#define Py_LIMITED_API 0x030b0000
+#define Py_LIMITED_API 0x030e0000
 // Python's headers for Windows assume 32 bits with other compilers than Microsoft's.
 #if defined(_WIN64) && !defined(_MSC_VER) && !defined(MS_WIN64)
 #define MS_WIN64
@@ -11,9 +10,7 @@
 #include <Python.h>
 #include <grape/grape.h>
 
-#include <chrono>
 #include <cstring>
-#include <thread>
 #include <utility>
 
 namespace grape::python {
@@ -53,21 +50,10 @@ Ref make_list(Count count, const Make& make) {
     return list;
 }
 
-// Runs `call`, which can wait for the GIL. At exit, Python before 3.14 ends daemon threads there
-// with pthread_exit(). Unwinding the library would abort the process, so the thread sleeps instead.
-template <typename Call>
-auto without_unwinding(const Call& call) {
-    try {
-        return call();
-    } catch (...) {
-        while (true) std::this_thread::sleep_for(std::chrono::hours(1));
-    }
-}
-
 // Holds the GIL while the library calls a function of this module, on any thread.
 class Callback {
   public:
-    Callback() : state_(without_unwinding(PyGILState_Ensure)) { depth_++; }
+    Callback() : state_(PyGILState_Ensure()) { depth_++; }
     Callback(const Callback&) = delete;
     Callback& operator=(const Callback&) = delete;
     ~Callback() {
@@ -88,7 +74,7 @@ template <typename Call>
 auto without_gil(const Call& call) {
     PyThreadState* const state = PyEval_SaveThread();
     const auto result = call();
-    without_unwinding([&] { PyEval_RestoreThread(state); });
+    PyEval_RestoreThread(state);
     return result;
 }
 

@@ -125,7 +125,7 @@ fn compile(target: &Target, prefix: &Path) -> Result<(), String> {
         Ok(status) if status.success() => Ok(()),
         Ok(_) => Err("the lines above say why".into()),
         Err(error) => {
-            Err(format!("that needs Python 3.9 or later, but {python} does not start: {error}"))
+            Err(format!("that needs Python 3.14 or later, but {python} does not start: {error}"))
         }
     }
 }

@@ -8,20 +8,20 @@
     <dependency>
       <groupId>io.qdrant</groupId>
       <artifactId>client</artifactId>
-      <version>1.19.0</version>
+      <version>1.20.0</version>
     </dependency>
     <!-- Prints the client's warnings. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
-      <version>2.0.17</version>
+      <version>2.0.20</version>
     </dependency>
   </dependencies>
   <build>
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
+        <version>3.11.0</version>
       </plugin>
     </plugins>
   </build>
