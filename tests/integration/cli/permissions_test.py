@@ -44,9 +44,10 @@ def copies_admit_only_the_readers_of_their_source(folder: str) -> None:
         for path in (top / "to", *top.glob(part)):
             os.chown(path, -1, pick.choice(groups))
             path.chmod(path.stat().st_mode & mask if path.name != "to" else pick.choice([0o755, 0o2755]))
+        copy_everything(str(top), "home/db", "to")
+        # Opening replaces the store's log and manifest, so a group that lacked only those can now read the source.
         strangers = [each for each in ([], *([group] for group in groups)) if not is_open(top, "home/db", each)]
         assert strangers
-        copy_everything(str(top), "home/db", "to")
         for name in COPIES:
             assert all(is_private(top, f"to/{name}", each) for each in strangers), (part, oct(mask), name)
 
