@@ -56,16 +56,7 @@ Status find_algorithms(void* library, Libcrypto& out) {
         "encryption: libcrypto does not provide AES-256-GCM and SHA-256");
 }
 
-Status open_libcrypto(Libcrypto& out) {
-    if (!kHasEncryption) {
-        return Status::make_unsupported(
-            "encryption: this library was built without the option `encryption`");
-    }
-    void* const library = base::system::load_library(base::system::libcrypto_name());
-    if (library == nullptr) {
-        return Status::make_unsupported("encryption: cannot load ", base::system::libcrypto_name(),
-                                        "; install OpenSSL 3");
-    }
+Status find_functions(void* library, Libcrypto& out) {
     GRAPE_TRY(find_function(library, "EVP_CIPHER_CTX_new", out.EVP_CIPHER_CTX_new));
     GRAPE_TRY(find_function(library, "EVP_CIPHER_CTX_free", out.EVP_CIPHER_CTX_free));
     GRAPE_TRY(find_function(library, "EVP_CIPHER_CTX_ctrl", out.EVP_CIPHER_CTX_ctrl));
@@ -76,6 +67,23 @@ Status open_libcrypto(Libcrypto& out) {
     GRAPE_TRY(find_function(library, "EVP_Q_digest", out.EVP_Q_digest));
     GRAPE_TRY(find_function(library, "HMAC", out.HMAC));
     return find_algorithms(library, out);
+}
+
+Status open_libcrypto(Libcrypto& out) {
+    if (!kHasEncryption) {
+        return Status::make_unsupported(
+            "encryption: this library was built without the option `encryption`");
+    }
+    // Some programs, such as Node.js, export an OpenSSL of their own. The system's would call parts
+    // of that one, and crash.
+    void* const program = base::system::load_library(nullptr);
+    if (program != nullptr && find_functions(program, out).ok()) return {};
+    void* const library = base::system::load_library(base::system::libcrypto_name());
+    if (library == nullptr) {
+        return Status::make_unsupported("encryption: cannot load ", base::system::libcrypto_name(),
+                                        "; install OpenSSL 3");
+    }
+    return find_functions(library, out);
 }
 
 Result<const Libcrypto*> load_once() {

@@ -61,7 +61,7 @@ void reserve_standard_streams();
 
 // The file name of OpenSSL 3's libcrypto on this system.
 const char* libcrypto_name();
-// These return null if they fail. A library is never unloaded.
+// These return null if they fail. A library is never unloaded. A null `path` means the program.
 void* load_library(const char* path);
 void* find_function(void* library, const char* name);
 

@@ -86,10 +86,11 @@ const char* libcrypto_name() {
     return "libcrypto-3-x64.dll";
 }
 
-// Neither the working directory nor PATH is searched, because others may be able to write there.
 void reserve_standard_streams() {}
 
+// Neither the working directory nor PATH is searched, because others may be able to write there.
 void* load_library(const char* path) {
+    if (path == nullptr) return GetModuleHandleW(nullptr);
     return LoadLibraryExW(windows::to_utf16(path).c_str(), nullptr,
                           LOAD_LIBRARY_SEARCH_DEFAULT_DIRS);
 }
