@@ -6,12 +6,16 @@ source "$(dirname "${BASH_SOURCE[0]}")/../checks.sh"
 cd "$root/bindings/go"
 need go 1.27 version
 download go mod download
-printf 'Name: grape\nDescription: the library to test\nVersion: 0\nLibs: -L%s -lgrape\n' "$libraries" > "$work/grape.pc"
+# Go refuses a folder of libraries if other files in it have similar names, as Meson's do.
+mkdir "$work/lib"
+for library in "$libraries"/libgrape.{so,a} "$libraries"/../net/server/libgrape_server.so; do
+    if [ -e "$library" ]; then ln -s "$library" "$work/lib"; fi
+done
+printf 'Name: grape\nDescription: the library to test\nVersion: 0\nLibs: -L%s -lgrape\n' "$work/lib" > "$work/grape.pc"
 echo 'Libs.private: -lsleef -lstdc++ -lm -ldl -lpthread' >> "$work/grape.pc"
 export PKG_CONFIG_PATH=$work LD_LIBRARY_PATH=$libraries${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}
 # Go's build cache notices a change of this variable, but not a change of grape.pc.
-# All programs get the same value, so that they share the compiled packages.
-export CGO_LDFLAGS="-L$libraries -L$libraries/../net/server"
+export CGO_LDFLAGS=-L$work/lib
 
 # Public functions that no case of tests/conformance calls.
 declare -A uncalled=(
@@ -75,7 +79,7 @@ linked_with() {
 cluster_example() {
     local folder=$libraries/../net/server
     printf 'Name: grape_server\nDescription: the library to test\nVersion: 0\nCflags: -I%s\nLibs: -L%s -lgrape_server\n' \
-        "$root/capi/include" "$folder" > "$work/grape_server.pc"
+        "$root/capi/include" "$work/lib" > "$work/grape_server.pc"
     (cd "$root/examples/go-cluster" && [ -z "$(gofmt -l .)" ] && go vet . && go build -o "$work/cluster" .)
     LD_LIBRARY_PATH=$folder:$LD_LIBRARY_PATH "$work/cluster" | grep 'the other nodes have 100 points'
 }

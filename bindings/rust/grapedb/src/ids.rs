@@ -85,12 +85,11 @@ impl Ids<'_> {
 
 impl Encode for Ids<'_> {
     fn encode(&self, out: &mut Message) {
-        if let List::Numbers(ids) = &self.0 {
-            if ids.len() > 1 {
-                if let Some(blob) = out.blob(sys::GRAPE_U64, ids, 1) {
-                    return out.object(|out| out.member("blob", &(blob as u64)));
-                }
-            }
+        if let List::Numbers(ids) = &self.0
+            && ids.len() > 1
+            && let Some(blob) = out.blob(sys::GRAPE_U64, ids, 1)
+        {
+            return out.object(|out| out.member("blob", &(blob as u64)));
         }
         out.list(0..self.len(), |index, out| self.one(index).encode(out));
     }

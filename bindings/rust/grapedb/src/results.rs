@@ -350,8 +350,7 @@ fn points(columns: Option<fb::Points<'_>>) -> Vec<Point> {
 fn add_vectors(column: fb::ReplyVectorColumn<'_>, points: &mut [Point]) {
     let name = column.name().unwrap_or_default();
     let data = column.data().map_or(&[][..], |data| data.bytes());
-    let mut data =
-        data.chunks_exact(4).map(|each| f32::from_le_bytes([each[0], each[1], each[2], each[3]]));
+    let mut data = data.as_chunks::<4>().0.iter().map(|each| f32::from_le_bytes(*each));
     let mut indices = column.indices().into_iter().flatten();
     let dim = column.dim() as usize;
     let rows = column.points().map_or(points.len(), |rows| rows.len());

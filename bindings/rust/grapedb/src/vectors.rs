@@ -95,7 +95,7 @@ impl<'a> Matrix<'a> {
         if length == 0 {
             return out.text.extend(b"[]");
         }
-        if self.dim == 0 || length % self.dim != 0 {
+        if self.dim == 0 || !length.is_multiple_of(self.dim) {
             return out
                 .fail(format!("vectors: {length} numbers are not a multiple of {}", self.dim));
         }
