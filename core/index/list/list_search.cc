@@ -26,7 +26,7 @@ struct Patience {
 
 // The steps suit filters that select a region far from the query, whose results lie in many cells.
 Patience patience_for(float recall) {
-    constexpr Patience kSteps[] = {{8, 1.8}, {12, 2.5}, {18, 3.4}, {25, 4.5}, {40, 6}, {1e9, 1e9}};
+    constexpr Patience kSteps[] = {{9, 2.1}, {12, 2.5}, {18, 3.4}, {25, 4.5}, {40, 6}, {1e9, 1e9}};
     return kSteps[ReachCurve::step_of(recall)];
 }
 
