@@ -7,7 +7,7 @@ package grape
 
 /*
 #cgo grape_static LDFLAGS: -static
-#cgo grape_archive LDFLAGS: -l:libgrape.a -Wl,--as-needed
+#cgo grape_archive LDFLAGS: -Wl,--push-state -Wl,-Bstatic -lgrape -Wl,--pop-state -Wl,--as-needed
 
 #cgo !nopkgconfig,!grape_static,!grape_archive pkg-config: grape
 #cgo !nopkgconfig,grape_static !nopkgconfig,grape_archive pkg-config: --static grape

@@ -9,7 +9,6 @@ shared_sqlite = {
   'objects': sqlite_objects.extract_all_objects(recursive: false),
   'dependencies': dependency('threads'),
   'link_args': system == 'darwin' ? [] : ['-Wl,-z,nodelete', '-Wl,-Bsymbolic'],
-  'link_language': 'cpp',
 }
 sqlite_plugin = shared_module('grape', link_with: grape_lib, install: true, install_rpath: own_folder,
   kwargs: shared_sqlite)

@@ -63,7 +63,7 @@ def read_with_cffi():
     except ImportError:
         skipped.append("cffi: is not installed")
         return
-    text = subprocess.run(["cc", "-E", "-P", "-D__attribute__(x)=", "-x", "c", "-I", HEADERS,
+    text = subprocess.run(["cc", "-std=c99", "-E", "-P", "-D__attribute__(x)=", "-x", "c", "-I", HEADERS,
                            HEADERS + "/grape/grape.h"], check=True, stdout=subprocess.PIPE,
                           text=True).stdout
     ffi = cffi.FFI()

@@ -123,7 +123,7 @@ def _plain(value: object) -> object:
         return value.to_dict()
     if isinstance(value, (np.ndarray, np.generic)):
         if value.dtype == "datetime64[ns]":  # tolist() would return integers
-            return np.where(np.isnat(value), np.array(None), value.astype(str)).tolist()
+            return np.where(np.isnat(np.asarray(value)), np.array(None), value.astype(str)).tolist()
         return value.tolist()
     if type(value).__name__ in ("NAType", "NaTType"):  # of pandas
         return None

@@ -99,8 +99,7 @@ std::string PointMaker::vector_json(const Json& given, bool may_have_names) {
         std::memcpy(&values[values.size() - dim], bytes->data(), bytes->size());
         return row;
     }
-    if (!may_have_names || given.raw().find("{\"float32\":") == std::string_view::npos)
-        return std::string(given.raw());
+    if (!may_have_names || !given.raw().contains("{\"float32\":")) return std::string(given.raw());
     std::string out = "{";
     for (const auto& [name, each] : given.members())
         out += cat(support::quote(name), ":", vector_json(each, false), ",");
