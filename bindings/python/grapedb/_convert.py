@@ -19,6 +19,7 @@ import sys
 import tempfile
 import urllib.parse
 from collections.abc import Callable, Iterable, Iterator
+from concurrent import futures
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -333,14 +334,22 @@ def _scratch_folder() -> Iterator[str]:
         yield folder
 
 
+def _copy_stdin(path: str) -> None:
+    """Python handles a signal that comes just before a read only after that read, so another thread reads."""
+    with open(path, "wb") as copy, futures.ThreadPoolExecutor() as pool:
+        copying = pool.submit(shutil.copyfileobj, sys.stdin.buffer, copy)
+        while not copying.done():
+            futures.wait([copying], timeout=0.1)
+        copying.result()
+
+
 def write_table(path: str, field: str, collection: str, choice: str) -> None:
     """`choice` is a _Choice as JSON."""
     out = sys.stdout.buffer
     with _scratch_folder() as folder:
         if path == "-":
             path = os.path.join(folder, "stdin")
-            with open(path, "wb") as copy:
-                shutil.copyfileobj(sys.stdin.buffer, copy)
+            _copy_stdin(path)
         table = _open(path, field, collection, _Choice(*json.loads(choice)), folder)
         out.write(json.dumps(table.head).encode() + b"\n")
         start = b"{" + _json(table.head.get("vector_field")) + b':{"float32":"'
