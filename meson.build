@@ -13,7 +13,9 @@ if cpp.get_id() == 'gcc' and not meson.is_cross_build() and cpp.version().versio
   error('Grape needs GCC 16 or later, but this is GCC @0@; set CC and CXX to another compiler'.format(cpp.version()))
 endif
 add_project_arguments('-Wall', '-Wextra', '-Wconversion', '-Wshadow', '-ffp-contract=off', language: ['c', 'cpp'])
-if cpp.get_id() == 'clang'
+has_libcxx = cpp.get_define('_LIBCPP_VERSION', prefix: '#include <cstddef>') != ''
+# LLVM's library annotates std::mutex, so the analysis would complain about each class that wraps one.
+if cpp.get_id() == 'clang' and not has_libcxx
   add_project_arguments('-Wthread-safety', language: 'cpp')
 elif cpp.get_id() == 'gcc'
   # gcc then collects its garbage less often, and compiles faster. The code is the same.

@@ -62,7 +62,8 @@ else
     # glibc refuses the packed relocations of mold 1.10, which Debian 12 has.
     mold = find_program('ld.mold', required: false, version: '>=2.40')
     if mold.found() and cpp.get_id() == 'gcc' and not meson.is_cross_build()
-      elf_args += ['-fuse-ld=mold', '-Wl,--icf=all', '-ffunction-sections']
+      # mold 2.40 cannot read the linker script by which GCC adds libatomic.
+      elf_args += ['-fuse-ld=mold', '-fno-link-libatomic', '-Wl,--icf=all', '-ffunction-sections']
     endif
   endif
   shared_grape += {'link_args': elf_args, 'link_depends': files('grape.map')}
@@ -118,7 +119,7 @@ endif
 
 # The libraries of the system that programs link after libgrape.a.
 static_needs = has_sleef ? ['sleef'] : []
-static_needs += cpp.get_define('_LIBCPP_VERSION', prefix: '#include <cstddef>') == '' ? 'stdc++' : 'c++'
+static_needs += has_libcxx ? 'c++' : 'stdc++'
 static_needs += {'linux': ['m', 'dl', 'pthread'], 'android': ['m', 'dl'], 'windows': ['bcrypt', 'pthread']}.get(system, [])
 static_flags = []
 foreach name : static_needs

@@ -59,6 +59,9 @@ def main():
     parser.add_argument("--only", choices=sorted(CHECKS), help="run only this check")
     args = parser.parse_args()
     tree = Tree(args.root)
+    # First, because the test runner shows only the last lines.
+    for problem in sizes.warnings(tree):
+        show("warning", problem)
     failed = skipped = 0
     chosen = [args.only] if args.only else list(CHECKS)
     for name in chosen:
@@ -71,8 +74,6 @@ def main():
         for problem in problems:
             show(name, problem)
         failed += bool(problems)
-    for problem in sizes.warnings(tree):
-        show("warning", problem)
     print(sizes.summary(tree))
     print(f"{len(chosen) - failed - skipped} passed, {failed} failed, {skipped} skipped")
     return 1 if failed or (skipped and os.environ.get("CI")) else 0
