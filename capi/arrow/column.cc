@@ -96,8 +96,7 @@ void Column::read_format(std::string_view format) {
         kind_ = extension == "arrow.bool8" ? Kind::boolean : Kind::other;
     if (kind_ == Kind::uuid && !extension.empty() && !extension.ends_with("uuid")) {
         const std::string_view about = metadata_of(*schema_, "ARROW:extension:metadata");
-        const bool is_integer =
-            extension == "duckdb.hugeint" || about.find("\"hugeint\"") != about.npos;
+        const bool is_integer = extension == "duckdb.hugeint" || about.contains("\"hugeint\"");
         kind_ = is_integer ? Kind::decimal : Kind::other;
     }
     if (kind_ == Kind::fixed_list) parameter_ = take_integer(format);

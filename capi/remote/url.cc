@@ -39,7 +39,7 @@ Status check_host(std::string_view host) {
     const size_t colon = host.ends_with(']') ? host.npos : host.rfind(':');
     const std::string_view name = host.substr(0, colon);
     if (name.empty()) return Status::make_invalid("path: the URL lacks a host");
-    if (name.find(':') != name.npos && !(name.starts_with('[') && name.ends_with(']')))
+    if (name.contains(':') && !(name.starts_with('[') && name.ends_with(']')))
         return Status::make_invalid("path: an address of IPv6 needs brackets, as in [::1]:6333");
     if (colon != host.npos && number_up_to(65535, host.substr(colon + 1)).value_or(0) == 0)
         return Status::make_invalid("path: the port of ", name, " must be from 1 to 65535");
@@ -47,9 +47,9 @@ Status check_host(std::string_view host) {
 }
 
 Result<std::vector<std::string>> read_addresses(std::string_view scheme, std::string_view rest) {
-    if (rest.find('@') != rest.npos)
+    if (rest.contains('@'))
         return Status::make_invalid("path: the URL must not have a user; add ?api_key=KEY instead");
-    if (rest.find("://") != rest.npos) {
+    if (rest.contains("://")) {
         return Status::make_invalid("path: name the scheme only once, as in ", scheme,
                                     "db1:6333,db2:6333");
     }

@@ -75,7 +75,7 @@ class OutlineScan {
         constexpr size_t kLongestEscape = 6;
         const size_t end = std::min(closing_quote(text_, at_), text_.size());
         last_string_ = text_.substr(at_ + 1, end - at_ - 1);
-        const bool has_escape = last_string_.find('\\') != last_string_.npos;
+        const bool has_escape = last_string_.contains('\\');
         open_.back().string_bytes += last_string_.size() / (has_escape ? kLongestEscape : 1);
         at_ = end + 1;
     }

@@ -246,7 +246,7 @@ class NegationCheck {
         constexpr size_t kBytesMin = 4;
         return std::ranges::any_of(sampled_paths_, [&typed](const std::string& each) {
             return std::min(each.size(), typed.size()) >= kBytesMin &&
-                   (each.find(typed) != each.npos || typed.find(each) != typed.npos);
+                   (each.contains(typed) || typed.contains(each));
         });
     }
 

@@ -88,7 +88,7 @@ Status grape_server::read_sources(const grape_server_options& options) {
         sources_.environment.emplace_back(*each);
     for (const char* const* each = options.settings; each != nullptr && *each != nullptr; ++each) {
         std::string_view value = *each;
-        if (value.find('=') == value.npos)
+        if (!value.contains('='))
             return Status::make_invalid("options.settings: expected KEY=VALUE");
         const std::string_view key = base::take_until('=', value);
         sources_.command_line.emplace_back(key, value);

@@ -37,7 +37,8 @@ void sort_distinct(std::vector<Entry>& entries) {
     }
     std::ranges::stable_sort(places, [&entries](const Place& a, const Place& b) {
         const auto order = a.start <=> b.start;
-        return order != 0 ? order < 0 : entries[a.number].key < entries[b.number].key;
+        if (std::is_neq(order)) return std::is_lt(order);
+        return entries[a.number].key < entries[b.number].key;
     });
     std::vector<Entry> sorted;
     sorted.reserve(entries.size());

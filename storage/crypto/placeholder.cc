@@ -32,7 +32,7 @@ bool names_a_secret(std::string_view name) {
     std::string lower(name);
     for (char& each : lower) each = static_cast<char>(each | 0x20);
     return std::ranges::any_of(std::initializer_list<const char*>{"key", "secret", "token", "pass"},
-                               [&](const char* word) { return lower.find(word) != lower.npos; });
+                               [&](const char* word) { return lower.contains(word); });
 }
 
 // Random text mixes both cases and has digits in many places. A name does not.
@@ -74,7 +74,7 @@ bool ends_with_secret_variable(std::string_view text) {
     const size_t at = text.rfind('$');
     if (at == text.npos || at == 0) return false;
     const std::string_view name = text.substr(at + 1);
-    return std::string_view(" -_:.=").find(text[at - 1]) != text.npos && looks_like_name(name) &&
+    return std::string_view(" -_:.=").contains(text[at - 1]) && looks_like_name(name) &&
            names_a_secret(name);
 }
 

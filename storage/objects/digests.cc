@@ -124,8 +124,7 @@ std::string escape_for_url(std::string_view text, std::string_view kept) {
         const auto byte = static_cast<uint8_t>(each);
         const bool is_plain = (each >= '0' && each <= '9') || (each >= 'a' && each <= 'z') ||
                               (each >= 'A' && each <= 'Z') ||
-                              std::string_view("-._~").find(each) != text.npos ||
-                              kept.find(each) != text.npos;
+                              std::string_view("-._~").contains(each) || kept.contains(each);
         if (is_plain) {
             out += each;
         } else {

@@ -23,7 +23,7 @@ bool is_one_of(std::string_view code, std::initializer_list<std::string_view> co
 bool has_only(std::string_view text, std::string_view others) {
     return std::ranges::all_of(text, [others](char each) {
         return (each >= 'a' && each <= 'z') || (each >= '0' && each <= '9') ||
-               others.find(each) != others.npos;
+               others.contains(each);
     });
 }
 
@@ -204,8 +204,8 @@ Exchanger::Verdict Exchanger::judge(const Attempt& attempt) {
         return {Status::make_io(place, ": ", response.failure.message()), true};
     if (!response.failure.ok()) return {response.failure};
     // The end of an upload in parts can fail with the status 200.
-    const bool has_late_error = exchange.method == std::string_view("POST") &&
-                                response.body.find("<Error>") != std::string::npos;
+    const bool has_late_error =
+        exchange.method == std::string_view("POST") && response.body.contains("<Error>");
     if (response.status < 200 || response.status >= 300 || has_late_error)
         return judge_refusal(attempt, place);
     return {is_range ? Status::make_corrupt(place, ": the object is too short") : Status()};

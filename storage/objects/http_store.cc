@@ -197,7 +197,7 @@ Status HttpStore::list(const std::string& prefix, const std::string& after,
                 after.empty() ? "" : cat("&start-after=", escape_for_url(top + after)));
         GRAPE_TRY(exchanger_.run({&page, 1}, stop));
         const std::string_view xml = page.response.body;
-        if (xml.find("<ListBucketResult") == xml.npos)
+        if (!xml.contains("<ListBucketResult"))
             return Status::make_io(address(), ": the server's reply is not a list of objects");
         for (std::string_view rest = xml, each; !(each = take_element(rest, "Contents")).empty();) {
             Listed listed{name_of(element_text(each, "Key"))};

@@ -69,7 +69,7 @@ def test_vectors_with_other_options():
 
 
 def test_every_character():
-    # Later versions of Unicode than that of utf8proc differ in some marks and capitals beyond this range, and have added
+    # Later versions of Unicode than that of utf8proc differ in some marks and capitals beyond this range, and add
     # letters and marks to it. At the Lao mark U+0ECE of Unicode 15, only Qdrant splits a word.
     added = {0x88F, 0x897, 0xC5C, 0xCDC, 0xECE, *range(0x1ACF, 0x1AEC), 0x1C89, 0x1C8A}
     characters = [chr(each) for each in range(33, 0x3000)

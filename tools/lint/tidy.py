@@ -29,6 +29,8 @@ CONFIGURED = Path(os.environ.get("GRAPE_LINT_BUILD", BUILD / "test"))
 CACHE = Path(os.environ.get("GRAPE_CACHE") or Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "grape"))
 # The static analyser would spend its time in the macros of GoogleTest. Tests use fixed seeds on purpose.
 NOT_IN_TESTS = "-clang-analyzer-*,-bugprone-random-generator-seed,-bugprone-throwing-static-initialization"
+# The files in C use the library as a program in C99 would.
+NOT_IN_C = "-modernize-use-nullptr"
 
 
 class Command(NamedTuple):
@@ -117,8 +119,9 @@ def check_group(tree: Tree, build: Path, command: Command, paths: list[str], ver
         if key and (CACHE / "tidy" / key).exists():
             return []
         names = "|".join(re.escape(os.path.basename(path)) for path in paths)
+        left_out = [NOT_IN_TESTS] * bool(TEST.search(paths[0])) + [NOT_IN_C] * (not is_cpp)
         done = run(str(build), PROGRAM, "--quiet", f"--config-file={CONFIG}", f"--header-filter=(^|/)({names})$",
-                   f"--checks={NOT_IN_TESTS if TEST.search(paths[0]) else ''}", unit, "--", *command.flags)
+                   f"--checks={','.join(left_out)}", unit, "--", *command.flags)
     found = [problem._replace(path=os.path.relpath(build / problem.path, tree.root))
              for problem in findings(done) if problem.text.startswith("error: ")]
     if done.returncode != 0 and (done.returncode != 1 or not found):

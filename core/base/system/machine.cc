@@ -56,8 +56,7 @@ Machine limit_by_control_groups(Machine machine, const std::string& root) {
         take_until(path, ':');
         const std::string controllers(take_until(path, ':'));
         const std::string list = "," + controllers + ",";
-        if (!controllers.empty() && list.find(",cpu,") == std::string::npos &&
-            list.find(",memory,") == std::string::npos) {
+        if (!controllers.empty() && !list.contains(",cpu,") && !list.contains(",memory,")) {
             continue;
         }
         const std::string top = root + "/sys/fs/cgroup/" + controllers;

@@ -61,8 +61,7 @@ Result<uint64_t> time_of(std::string_view text, uint64_t now_ms) {
         return now_ms - std::min(now_ms, ago_ms);
     }
     const std::optional<int64_t> time_us = base::parse_datetime_us(text);
-    if (time_us.value_or(-1) >= 0 && text.find(':') != text.npos &&
-        !base::is_time_without_zone(text))
+    if (time_us.value_or(-1) >= 0 && text.contains(':') && !base::is_time_without_zone(text))
         return static_cast<uint64_t>(*time_us) / 1000;
     return Status::make_invalid(
         "at: must be a time with its zone, such as 2027-01-31T14:30:00Z or ",
@@ -142,7 +141,7 @@ Status read_parameters(std::string_view text, Address::Use use, uint64_t now_ms,
         if (rest.empty()) continue;
         const std::string name = rest::decode_percent(base::take_until('=', rest)),
                           value = rest::decode_percent(rest);
-        if (!seen.insert(name).second || value.empty() || value.find('\0') != value.npos)
+        if (!seen.insert(name).second || value.empty() || value.contains('\0'))
             return Status::make_invalid("the parameter '", name, "' must have one value");
         Result<bool> is_known =
             writes ? set_for_writer(name, value, out) : set_for_reader(name, value, now_ms, out);
@@ -169,15 +168,15 @@ Status read_parameters(std::string_view text, Address::Use use, uint64_t now_ms,
 // Libraries for paths turn s3://bucket into s3:/bucket, which may follow the working directory.
 bool is_damaged_url(std::string_view place) {
     const std::string path = base::cat('/', place);
-    return path.find("://") != path.npos || path.ends_with(':') ||
+    return path.contains("://") || path.ends_with(':') ||
            std::ranges::any_of(
                std::initializer_list<const char*>{"/s3:", "/S3:", "/gs:/", "/https:/"},
-               [&path](const char* each) { return path.find(each) != path.npos; });
+               [&path](const char* each) { return path.contains(each); });
 }
 
 Status open_bucket(std::string_view place, BucketSettings settings, Address& out) {
     settings.bucket = base::take_until('/', place);
-    if (settings.bucket.find('@') != std::string::npos)
+    if (settings.bucket.contains('@'))
         return Status::make_invalid("credentials belong into the AWS_ variables or files");
     while (!place.empty()) {
         const std::string_view part = base::take_until('/', place);
@@ -202,8 +201,7 @@ Result<Address> read_address(std::string_view text, Address::Use use, uint64_t n
     std::string_view place = base::take_until('?', text);
     while (place.size() > 1 && place.ends_with('/')) place.remove_suffix(1);
     const bool is_bucket = place.starts_with(kS3Scheme);
-    if (place.starts_with(kWebMark) && place.find("://") != place.npos)
-        place.remove_prefix(kWebMark.size());
+    if (place.starts_with(kWebMark) && place.contains("://")) place.remove_prefix(kWebMark.size());
     Address out;
     BucketSettings bucket;
     GRAPE_TRY(read_parameters(text, use, now_ms, is_bucket ? &bucket : nullptr, out));
@@ -212,7 +210,7 @@ Result<Address> read_address(std::string_view text, Address::Use use, uint64_t n
     } else if (place.starts_with("http://") || place.starts_with("https://")) {
         if (use == Address::Use::write)
             return Status::make_invalid("a web server can only be read; use s3:// or a folder");
-        if (place.find('@') != place.npos) return Status::make_invalid("must not have a user");
+        if (place.contains('@')) return Status::make_invalid("must not have a user");
         GRAPE_ASSIGN(out.store, storage::objects::make_web_store(std::string(place)));
     } else if (place.empty() || is_damaged_url(place)) {
         return Status::make_invalid("must be a folder, s3://BUCKET/FOLDER or archive+https://HOST");

@@ -84,8 +84,7 @@ bool is_between_cases(char32_t character) {
     const utf8proc_category_t category = category_of(character);
     return category == UTF8PROC_CATEGORY_MN || category == UTF8PROC_CATEGORY_LM ||
            category == UTF8PROC_CATEGORY_SK || category == UTF8PROC_CATEGORY_CF ||
-           std::u32string_view(U"'.:\u00B7\u0387\u2018\u2019").find(character) !=
-               std::u32string_view::npos;
+           std::u32string_view(U"'.:\u00B7\u0387\u2018\u2019").contains(character);
 }
 
 bool begins_with_case(std::string_view text) {

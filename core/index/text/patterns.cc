@@ -45,7 +45,7 @@ size_t Substring::advance(size_t matched, char next) const {
 }
 
 bool Substring::is_in(std::string_view text) const {
-    if (fallback_.empty()) return text.find(wanted_) != std::string_view::npos;
+    if (fallback_.empty()) return text.contains(wanted_);
     size_t matched = 0;
     for (const char next : text) {
         matched = advance(matched, next);

@@ -27,11 +27,9 @@ void stem_with(const Stemmer& stemmer, std::string& word, Letters spare,
     std::u32string all, special, stand_ins;
     for (std::string_view rest = word; !rest.empty();) all += take_character(rest);
     for (const char32_t each : spare) {
-        const auto is_next = [&](char32_t c) {
-            return is_special(c) && special.find(c) == Letters::npos;
-        };
+        const auto is_next = [&](char32_t c) { return is_special(c) && !special.contains(c); };
         const auto next = std::find_if(all.rbegin(), all.rend(), is_next);
-        if (next == all.rend() || all.find(each) != Letters::npos) continue;
+        if (next == all.rend() || all.contains(each)) continue;
         special += *next;
         stand_ins += each;
     }
@@ -42,7 +40,7 @@ void stem_with(const Stemmer& stemmer, std::string& word, Letters spare,
 }
 
 bool is_foreign(char32_t character, Letters own) {
-    return (character < 'a' || character > 'z') && own.find(character) == Letters::npos;
+    return (character < 'a' || character > 'z') && !own.contains(character);
 }
 
 }  // namespace
@@ -63,8 +61,7 @@ void stem_as_qdrant(const Stemmer& stemmer, std::string_view language, std::stri
         std::string plain;
         for (std::string_view rest = word; !rest.empty();) {
             const char32_t character = take_character(rest);
-            if (Letters(U"!\"%*,./:;?\\\u060C\u061B\u061F\u066A\u066B\u066C").find(character) ==
-                Letters::npos)
+            if (!Letters(U"!\"%*,./:;?\\\u060C\u061B\u061F\u066A\u066B\u066C").contains(character))
                 append_character(plain, character);
         }
         stemmer.stem(word = plain);

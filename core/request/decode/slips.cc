@@ -47,7 +47,7 @@ constexpr Misplaced kMisplaced[] = {
 std::string letters_of(std::string_view name) {
     std::string out;
     for (const char each : name) {
-        if (std::string_view("_- .[]\"").find(each) != std::string_view::npos) continue;
+        if (std::string_view("_- .[]\"").contains(each)) continue;
         out += each >= 'A' && each <= 'Z' ? static_cast<char>(each - 'A' + 'a') : each;
     }
     return out;

@@ -29,7 +29,7 @@ Result<std::vector<FeedCursor>> cursors_of(const Sharded& shards,
             replaced.insert(base::cat(each));
     }
     std::vector<FeedCursor> out;
-    if (request.position && request.position->find('.') == std::string::npos)
+    if (request.position && !request.position->contains('.'))
         return std::vector<FeedCursor>{{0, request.position->empty() ? "-" : *request.position}};
     for (std::string_view rest = request.position ? *request.position : std::string_view();
          !rest.empty();) {

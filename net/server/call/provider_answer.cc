@@ -69,9 +69,7 @@ int64_t wait_ms_in(std::string_view body) {
 // Providers repeat keys that they refuse: escaped, or only their two ends.
 bool has_part_of_key(std::string_view word, std::string_view key) {
     constexpr size_t kEndBytes = 4, kMiddleBytes = 8;
-    const auto has = [&](size_t at, size_t size) {
-        return word.find(key.substr(at, size)) != word.npos;
-    };
+    const auto has = [&](size_t at, size_t size) { return word.contains(key.substr(at, size)); };
     if (has(0, kEndBytes) || has(key.size() - std::min(key.size(), kEndBytes), kEndBytes))
         return true;
     for (size_t at = 0; at + kMiddleBytes <= key.size(); ++at) {
@@ -115,8 +113,8 @@ ProviderAnswer judge_answer(const http_client::Response& response, const WaitHea
     for (char& each : body)
         each = each >= 'A' && each <= 'Z' ? static_cast<char>(each | 0x20) : each;
     const auto has_any = [&](std::span<const std::string_view> phrases) {
-        return std::ranges::any_of(
-            phrases, [&](std::string_view each) { return body.find(each) != body.npos; });
+        return std::ranges::any_of(phrases,
+                                   [&](std::string_view each) { return body.contains(each); });
     };
     if (status == 400 && has_any(rules::kKeyPhrases)) return {permanent, -1};
     if (std::ranges::count(rules::kRefusals, status) != 0) return {refused, -1};
@@ -132,7 +130,7 @@ ProviderAnswer judge_answer(const http_client::Response& response, const WaitHea
 std::string explanation_of(const std::string& body, std::string_view key) {
     constexpr std::string_view kSpaces = " \t\r\n";
     std::string message = message_in(body), out;
-    if (key.find(' ') != key.npos && message.find(key.substr(0, 4)) != message.npos) return "";
+    if (key.contains(' ') && message.contains(key.substr(0, 4))) return "";
     for (std::string_view rest = message; out.size() < kExplanationBytesMax;) {
         skip_any_of(kSpaces, rest);
         if (rest.empty()) break;

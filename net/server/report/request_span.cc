@@ -18,7 +18,7 @@ constexpr int kGrpcServerErrors[] = {2, 4, 12, 13, 14, 15};
 trace::Context read_traceparent(std::string_view text) {
     constexpr std::string_view kForm = "00-00000000000000000000000000000000-0000000000000000-00";
     const auto fits = [](char given, char form) {
-        return form == '-' ? given == '-' : kHexDigits.find(given) != kHexDigits.npos;
+        return form == '-' ? given == '-' : kHexDigits.contains(given);
     };
     if (!std::ranges::equal(text.substr(0, kForm.size()), kForm, fits) || text.starts_with("ff") ||
         (text.size() > kForm.size() && (text.starts_with("00") || text[kForm.size()] != '-')))

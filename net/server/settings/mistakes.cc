@@ -94,7 +94,7 @@ bool is_meant_as_protection(std::string_view key, std::string_view text) {
     const size_t end = text.find_last_of(":=");
     if (end != text.npos && !text.starts_with("http") && has_protective_word(text.substr(0, end)))
         return true;
-    return has_protective_word(key) || letters_of(key).find("apikey") != std::string::npos ||
+    return has_protective_word(key) || letters_of(key).contains("apikey") ||
            std::ranges::any_of(all_settings(), [key](const Setting& each) {
                return each.role != Role::ordinary && resembles(key, each);
            });
@@ -104,7 +104,7 @@ base::Status unknown_setting(std::string_view key) {
     constexpr size_t kLettersMax = 100;
     const std::string whole = letters_of(key).substr(0, kLettersMax),
                       name = letters_of(key.substr(key.rfind('.') + 1)).substr(0, kLettersMax);
-    const bool is_about_tls = whole.find("tls") != whole.npos || whole.find("ssl") != whole.npos;
+    const bool is_about_tls = whole.contains("tls") || whole.contains("ssl");
     std::string_view best = is_about_tls ? "service.enable_tls" : "";
     size_t least = is_about_tls ? 3 : SIZE_MAX;
     for (const Setting& each : all_settings()) {
@@ -138,7 +138,7 @@ const Setting* meant_by_variable(std::string_view name) {
             least = std::min(least, distance);
         };
         const std::string whole = letters_of(each.key);
-        if (name.find("__") != name.npos) {
+        if (name.contains("__")) {
             for (const char* const prefix : {"", "grape", "grapedb", "qdrant"})
                 compare(letters, prefix + whole);
         }

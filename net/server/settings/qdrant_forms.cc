@@ -31,12 +31,12 @@ void read_variables(const std::vector<std::string>& environment, Settings& out) 
 }  // namespace
 
 std::string_view without_modules(std::string_view log_level) {
-    if (log_level.find('=') == log_level.npos) return log_level;
+    if (!log_level.contains('=')) return log_level;
     std::string_view general = "info";
     while (!log_level.empty()) {
         std::string_view part = base::take_until(',', log_level);
         while (part.starts_with(' ')) part.remove_prefix(1);
-        if (!part.empty() && part.find('=') == part.npos) general = part;
+        if (!part.empty() && !part.contains('=')) general = part;
     }
     return general;
 }
@@ -45,7 +45,7 @@ Status adopt_qdrant_cluster(const std::vector<std::string>& environment, Setting
     if (given.default_replicas == 0) given.default_replicas = given.qdrant_replicas;
     if (given.is_cluster) read_variables(environment, given);
     const std::string own = address_in(given.uri);
-    if (is_url(given.bootstrap) && given.bootstrap.find(',') == std::string::npos) {
+    if (is_url(given.bootstrap) && !given.bootstrap.contains(',')) {
         const std::string other = address_in(std::exchange(given.bootstrap, ""));
         if (other != own && given.join.empty()) given.join = other;
     }

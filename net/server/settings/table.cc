@@ -291,7 +291,7 @@ std::string describe(const Settings& settings) {
     for (const Setting& setting : kSettings) {
         std::string indent;
         std::string_view name = setting.key;
-        while (name.find('.') != name.npos) {
+        while (name.contains('.')) {
             const std::string_view group = base::take_until('.', name);
             const bool is_new =
                 !previous.starts_with(setting.key.substr(0, setting.key.size() - name.size()));

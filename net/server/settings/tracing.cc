@@ -26,7 +26,7 @@ base::Result<Pairs> read_pairs(std::string_view text, std::string_view field) {
     while (!text.empty()) {
         std::string_view pair = without_spaces(base::take_until(',', text));
         if (pair.empty()) continue;
-        const bool has_value = pair.find('=') != pair.npos;
+        const bool has_value = pair.contains('=');
         const std::string_view name = without_spaces(base::take_until('=', pair));
         std::string value = rest::decode_percent(without_spaces(pair));
         if (!has_value || name.empty() || !std::ranges::all_of(name, is_in_name) ||
@@ -92,7 +92,7 @@ void read_otel_variables(const std::vector<std::string>& environment, Loaded& ou
                            exporters = value_of(environment, "OTEL_TRACES_EXPORTER");
     const auto is_same = [](char given, char wanted) { return (given | 0x20) == wanted; };
     if (std::ranges::equal(disabled, std::string_view("true"), is_same) ||
-        (!exporters.empty() && exporters.find("otlp") == exporters.npos)) {
+        (!exporters.empty() && !exporters.contains("otlp"))) {
         out.settings.trace_endpoint.clear();
         return;
     }

@@ -22,10 +22,9 @@ namespace {
 
 // Returns the address with a further parameter.
 std::string with_parameter(const std::string& address, const char* name, const std::string& value) {
-    if (value.find('&') != std::string::npos)
+    if (value.contains('&'))
         throw support::Failure(support::Exit::usage, support::cat("--", name, ": must not have &"));
-    return support::cat(address, address.find('?') == std::string::npos ? "?" : "&", name, "=",
-                        value);
+    return support::cat(address, address.contains('?') ? "&" : "?", name, "=", value);
 }
 
 std::string chosen_moment(const syntax::Arguments& arguments) {
@@ -195,7 +194,7 @@ void report_result(support::Output& out, const std::string& json, const std::str
 void make_limited_directory(const std::string& path, base::system::Permissions permissions) {
     const size_t end = path.find_last_of(base::system::kSeparators);
     if (base::system::make_directory(name_of(path), permissions.bits()) == ENOENT &&
-        end != path.npos && path.find(":/") == path.npos && !path.starts_with('~')) {
+        end != path.npos && !path.contains(":/") && !path.starts_with('~')) {
         make_limited_directory(path.substr(0, end), {});
         base::system::make_directory(name_of(path), permissions.bits());
     }
@@ -252,8 +251,7 @@ support::Exit restore_cluster(const syntax::Arguments& arguments, const support:
                   "the archive is encrypted; set GRAPE_KEY");
     // The newest moment, or one like -10m, must be the same for all collections.
     const std::string& address = arguments.text("ARCHIVE");
-    const bool has_time =
-        address.find("?at=") != address.npos || address.find("&at=") != address.npos;
+    const bool has_time = address.contains("?at=") || address.contains("&at=");
     const std::string moment =
         has_time ? address : with_parameter(address, "at", report["at"].text());
     std::vector<std::string> names, warnings;
@@ -351,7 +349,7 @@ support::Exit run_restore(const syntax::Arguments& arguments, support::Output& o
     if (exists) {
         // The newest moment, or one like -10m, may be another one by now.
         std::string moment = chosen_moment(arguments);
-        if (moment.find("commit=") == std::string::npos)
+        if (!moment.contains("commit="))
             moment = with_parameter(moment, "commit", std::to_string(commit));
         missing = copy_into(arguments, report, moment);
     } else {

@@ -32,7 +32,7 @@ std::string without_embedded_files(std::string_view text) {
         const size_t start = text.substr(0, mark).rfind("data:");
         const bool is_file = start != text.npos && mark - start <= kTypeBytesMax &&
                              end - digits >= kDigitsMin &&
-                             text.substr(start, mark - start).find('\n') == text.npos;
+                             !text.substr(start, mark - start).contains('\n');
         out += text.substr(0, is_file ? start : end);
         text.remove_prefix(end);
     }
@@ -134,7 +134,7 @@ size_t InlineMarkup::read_tag(std::string_view text, std::string_view rest) {
     if (end == text.npos || text[end] == '<') return 0;
     // Attributes have values, unlike the words in "if a<b and b>c".
     const std::string_view tag = text.substr(0, end);
-    if (is_inline && tag.find(' ') != tag.npos && tag.find('=') == tag.npos) return 0;
+    if (is_inline && tag.contains(' ') && !tag.contains('=')) return 0;
     // 10<sup>3</sup> is not 103.
     if (tag == "<sup" && !out_.empty() && out_.back() >= '0' && out_.back() <= '9' &&
         text.substr(end + 1, 1).find_first_of("0123456789+-") == 0)

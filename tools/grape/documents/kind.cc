@@ -8,7 +8,7 @@
 namespace grape::cli::documents {
 
 bool is_listed(std::string_view list, std::string_view word) {
-    return word.find(' ') == word.npos && list.find(support::cat(' ', word, ' ')) != list.npos;
+    return !word.contains(' ') && list.contains(support::cat(' ', word, ' '));
 }
 
 std::optional<Kind> kind_of(const std::string& path) {

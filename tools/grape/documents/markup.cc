@@ -35,7 +35,7 @@ std::optional<std::string_view> marked_title(std::string_view line, std::string_
 // Whether the line repeats one of the marks at least three times.
 bool is_rule(std::string_view line, std::string_view marks) {
     const std::string_view rule = trimmed(line);
-    return rule.size() >= 3 && marks.find(line[0]) != marks.npos &&
+    return rule.size() >= 3 && marks.contains(line[0]) &&
            run_of(rule, rule.substr(0, 1)) == rule.size();
 }
 
@@ -43,7 +43,7 @@ bool is_rule(std::string_view line, std::string_view marks) {
 std::string_view key_of(std::string_view line) {
     const size_t end = line.find_first_of(":=");
     const std::string_view key = trimmed(line.substr(0, end));
-    return end == line.npos || key.find(' ') != key.npos ? std::string_view() : key;
+    return end == line.npos || key.contains(' ') ? std::string_view() : key;
 }
 
 // Whether the line defines the target of links, as in `[name]: https://example.com "Title"`.

@@ -110,7 +110,7 @@ void Patterns::add(std::string_view lines) {
         pattern.needs_folder = line.ends_with('/');
         if (pattern.needs_folder) line.remove_suffix(1);
         if (line.empty()) continue;
-        if (line.find('/') == line.npos) pattern.names.emplace_back("**");
+        if (!line.contains('/')) pattern.names.emplace_back("**");
         if (line.starts_with('/')) line.remove_prefix(1);
         for (const std::string& name : support::split(line, '/')) {
             const bool has_only_stars = name.size() > 1 && name.find_first_not_of('*') == name.npos;

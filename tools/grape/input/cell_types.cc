@@ -86,7 +86,7 @@ std::optional<std::string> sparse_json(std::string_view text) {
 std::optional<std::string> vector_json(std::string_view given) {
     const support::Json json = support::Json::or_null(given);
     if (json.is(base::JsonKind::object)) return std::string(given);
-    if (given.starts_with('{') && given.find("}/") != given.npos) return sparse_json(given);
+    if (given.starts_with('{') && given.contains("}/")) return sparse_json(given);
     constexpr size_t kBitsMin = 8;  // fewer digits are probably a number in the wrong column
     if (given.size() >= kBitsMin && given.find_first_not_of("01") == given.npos)
         return cat(
@@ -111,11 +111,11 @@ std::optional<std::string> vector_json(std::string_view given) {
     }
     if (!is_flat || text.find_first_of("[{(,") == text.npos) return std::nullopt;
     for (char& each : text) {
-        if (std::string_view("[]{}()\r\n\t").find(each) != text.npos) each = ' ';
+        if (std::string_view("[]{}()\r\n\t").contains(each)) each = ' ';
     }
     std::string_view core = trimmed(text);
     if (core.ends_with(',')) core.remove_suffix(1);
-    const char separator = core.find(',') == core.npos ? ' ' : ',';
+    const char separator = core.contains(',') ? ',' : ' ';
     std::string out;
     for (const std::string& each : support::split(core, separator)) {
         if (separator == ' ' && each.empty()) continue;
@@ -128,7 +128,7 @@ std::optional<std::string> vector_json(std::string_view given) {
 
 // Such as $5, 12 % or 1,250.5.
 bool is_formatted_number(std::string text) {
-    bool has_mark = text.find(',') != text.npos && text.find('.') != text.npos;
+    bool has_mark = text.contains(',') && text.contains('.');
     for (const std::string_view mark :
          {"$", "\u20ac", "\u00a3", "\u00a5", "%", "'", " ", "\u00a0", "\u202f"}) {
         for (size_t at = text.find(mark); at != text.npos; at = text.find(mark)) {
@@ -143,7 +143,7 @@ bool is_formatted_number(std::string text) {
 // Such as 31.01.2024 or 1/31/2024.
 bool is_local_date(std::string_view text) {
     const std::vector<std::string> parts =
-        support::split(text.substr(0, text.find(' ')), text.find('/') != text.npos ? '/' : '.');
+        support::split(text.substr(0, text.find(' ')), text.contains('/') ? '/' : '.');
     return parts.size() == 3 && std::ranges::all_of(parts, is_digits) && parts[0].size() <= 2 &&
            parts[1].size() <= 2 && parts[2].size() == 4;
 }
@@ -151,7 +151,7 @@ bool is_local_date(std::string_view text) {
 // Returns the digits of a number before its exponent, without leading zeros.
 std::string digits_of(std::string_view number) {
     std::string out(number.substr(0, number.find_first_of("eE")));
-    std::erase_if(out, [](char each) { return kDigits.find(each) == kDigits.npos; });
+    std::erase_if(out, [](char each) { return !kDigits.contains(each); });
     return out.erase(0, out.find_first_not_of('0'));
 }
 
@@ -183,7 +183,7 @@ bool is_altered_as_number(std::string_view text) {
     const std::string_view digits =
         text.substr(std::min(text.size(), text.find_first_of("123456789")));
     return (text.ends_with('0') && point + 2 != text.size()) ||
-           digits.size() - (digits.find('.') == digits.npos ? 0 : 1) > 17;
+           digits.size() - (digits.contains('.') ? 1 : 0) > 17;
 }
 
 }  // namespace
@@ -210,7 +210,7 @@ std::optional<CellType> type_named(std::string_view name) {
 bool is_real_id(std::string_view text) {
     const std::string_view core = trimmed(text);
     return (core.ends_with(".0") && is_digits(core.substr(0, core.size() - 2))) ||
-           (support::lowered(core).find("e+") != core.npos && parse_number<double>(core));
+           (support::lowered(core).contains("e+") && parse_number<double>(core));
 }
 
 std::optional<std::string> json_of(std::string_view text, CellType type) {
@@ -227,8 +227,8 @@ std::optional<std::string> json_of(std::string_view text, CellType type) {
     if (type == CellType::json)
         return base::split_json(core).ok() ? std::optional(std::string(core)) : std::nullopt;
     const std::string word = cat(' ', support::lowered(core), ' ');
-    if (std::string_view(" true t yes y 1 ").find(word) != word.npos) return "true";
-    if (std::string_view(" false f no n 0 ").find(word) != word.npos) return "false";
+    if (std::string_view(" true t yes y 1 ").contains(word)) return "true";
+    if (std::string_view(" false f no n 0 ").contains(word)) return "false";
     return std::nullopt;
 }
 
@@ -264,17 +264,17 @@ void ColumnGuess::add(std::string_view cell, uint64_t line) {
         value.raw().find_first_of("-0123456789") == 0 && base::parse_json(core).ok();
     if (is_number) return add_number(core, line);
     others_.add(cell, line);
-    objects_ += value.is(base::JsonKind::object) ||
-                        (value.is(base::JsonKind::array) && core.find('"') != core.npos)
-                    ? 1
-                    : 0;
+    objects_ +=
+        value.is(base::JsonKind::object) || (value.is(base::JsonKind::array) && core.contains('"'))
+            ? 1
+            : 0;
     if (core.size() > kWordBytesMax) return;
     const std::string lower = support::lowered(core);
     booleans_ += lower == "true" || lower == "false" ? 1 : 0;
     letters_ += core == "t" || core == "f" ? 1 : 0;
     if (core.find_first_of(kDigits) > 4) return;
     local_dates_ += is_local_date(core) ? 1 : 0;
-    if (core.find(',') == core.npos || !comma_number_json(core)) {
+    if (!core.contains(',') || !comma_number_json(core)) {
         formatted_ += is_formatted_number(std::string(core)) ? 1 : 0;
         return;
     }

@@ -33,8 +33,7 @@ std::optional<FileFormat> format_named(const std::string& name) {
         {words, " vec glove "},
         {table, " parquet pq arrow arrows feather ipc npz h5 hdf5 xlsx lance "}};
     for (const auto& [format, names] : kNames) {
-        if (name.find(' ') == name.npos && names.find(support::cat(' ', name, ' ')) != names.npos)
-            return format;
+        if (!name.contains(' ') && names.contains(support::cat(' ', name, ' '))) return format;
     }
     return std::nullopt;
 }

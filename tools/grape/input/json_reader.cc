@@ -166,7 +166,7 @@ bool JsonReader::next_text(std::string_view& text) {
         text = changed_ = support::cat("{\"text\":", support::quote(text), "}");
         return has_bare_values_ = true;
     }
-    if (text.find("NaN") != text.npos) text = changed_ = without_nan(text);
+    if (text.contains("NaN")) text = changed_ = without_nan(text);
     if (!has_bare_values_) return true;
     const base::Result<base::JsonParts> value = base::split_json(text);
     if (!value.ok()) throw wrong(value.status().message());

@@ -18,7 +18,7 @@ std::optional<std::string> read_numbers(std::string_view line, std::vector<doubl
     out.clear();
     constexpr std::string_view kDelimiters = ";\t, ";
     const char delimiter = *std::find_if(kDelimiters.begin(), kDelimiters.end() - 1,
-                                         [&](char each) { return line.find(each) != line.npos; });
+                                         [&](char each) { return line.contains(each); });
     for (const std::string& cell : support::split(line, delimiter)) {
         if (delimiter == ' ' && cell.empty()) continue;
         const std::optional<double> number = support::parse_number<double>(support::trimmed(cell));

@@ -17,7 +17,7 @@ std::vector<UnquotedLine> unquoted_lines(const CsvCells& cells) {
     std::vector<UnquotedLine> lines(1);
     for (const CsvCells::Cell& cell : cells.row()) {
         lines.back().emplace_back();
-        if (cell.text.find(dialect.line_end) == std::string::npos) continue;
+        if (!cell.text.contains(dialect.line_end)) continue;
         for (const char each : cell.text) {
             if (each == dialect.line_end) {
                 lines.emplace_back(1);
@@ -53,11 +53,10 @@ bool is_whole_row(const UnquotedLine& line, const CsvCells& cells) {
 
 void StrayQuotes::add(const CsvCells& cells) {
     for (const CsvCells::Cell& cell : cells.row()) {
-        if (cell.text.find('"') != std::string::npos)
-            (cell.quoted ? has_escaped_quotes_ : has_bare_quotes_) = true;
+        if (cell.text.contains('"')) (cell.quoted ? has_escaped_quotes_ : has_bare_quotes_) = true;
     }
     const auto has_lines = [&cells](const CsvCells::Cell& cell) {
-        return cell.quoted && cell.text.find(cells.dialect().line_end) != std::string::npos;
+        return cell.quoted && cell.text.contains(cells.dialect().line_end);
     };
     // With one column, every line would be a whole row.
     if (cells.row().size() == 1 || std::ranges::none_of(cells.row(), has_lines)) return;

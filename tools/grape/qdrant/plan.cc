@@ -24,9 +24,7 @@ std::string as_name(std::string text) {
     constexpr std::string_view kForbidden = "<>:\"/\\|?*";
     std::ranges::replace_if(
         text,
-        [&](char each) {
-            return kForbidden.find(each) != kForbidden.npos || static_cast<uint8_t>(each) < ' ';
-        },
+        [&](char each) { return kForbidden.contains(each) || static_cast<uint8_t>(each) < ' '; },
         '_');
     return text;
 }

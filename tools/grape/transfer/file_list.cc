@@ -45,7 +45,7 @@ class ParquetFolder {
         std::ranges::sort(names);
         for (const std::string& name : names) {
             if (name == "_delta_log" || name == ".hoodie") return false;
-            const bool is_partition = name.find('=') != name.npos;
+            const bool is_partition = name.contains('=');
             if (name.starts_with('.') || (name.starts_with('_') && !is_partition)) continue;
             const std::string path = support::cat(folder, folder.ends_with('/') ? "" : "/", name);
             const bool is_subfolder = is_folder(path);

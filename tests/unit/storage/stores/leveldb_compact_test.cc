@@ -35,7 +35,7 @@ std::set<std::string> marks_on_disk(const std::string& path, const std::set<std:
             bytes = std::move(payloads);
         }
         for (const std::string& mark : marks) {
-            if (bytes.find(mark) != std::string::npos) found.insert(mark);
+            if (bytes.contains(mark)) found.insert(mark);
         }
     }
     return found;

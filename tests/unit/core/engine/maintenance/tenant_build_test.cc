@@ -55,8 +55,8 @@ class Tenants : public Graphs {
     }
     static bool uses_index(TestDatabase& database, std::string_view tenants) {
         return database
-                   .run(base::cat(R"({"explain": {"collection_name": "a", )", among(tenants), "}}"))
-                   .find(R"("tenants")") != std::string::npos;
+            .run(base::cat(R"({"explain": {"collection_name": "a", )", among(tenants), "}}"))
+            .contains(R"("tenants")");
     }
     void expect_right_tenants(TestDatabase& database) {
         // The payloads decide the last condition.

@@ -157,7 +157,7 @@ TEST_F(PayloadFiles, leave_no_trace_of_erased_payloads) {
     }
     size_t found = 0;
     for (const auto& [id, text] : before) {
-        const bool is_found = bytes.find(text.substr(100, 12)) != std::string::npos;
+        const bool is_found = bytes.contains(text.substr(100, 12));
         EXPECT_TRUE(id >= 40 || !is_found) << id;
         found += is_found ? 1 : 0;
     }

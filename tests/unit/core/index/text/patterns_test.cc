@@ -59,7 +59,7 @@ TEST(Patterns, LongSubstringsAgreeWithFind) {
         const std::string letters = std::string(60, 'a') + 'b';
         const std::string wanted = drawn_text(random, letters, 55 + random() % 50);
         const std::string text = drawn_text(random, letters, random() % 400);
-        ASSERT_EQ(Substring(wanted).is_in(text), text.find(wanted) != text.npos) << seed;
+        ASSERT_EQ(Substring(wanted).is_in(text), text.contains(wanted)) << seed;
         found += Substring(wanted).is_in(text) ? 1 : 0;
     }
     EXPECT_GT(found, 500u);
