@@ -2,20 +2,19 @@ project('grape', 'cpp', 'c',
   version: '0.5.0',
   license: 'Apache-2.0',
   meson_version: '>=1.13',
-  default_options: ['cpp_std=c++23', 'c_std=c23,c2x', 'buildtype=release', 'warning_level=2', 'b_ndebug=false',
+  # The tests and examples in C check that a program in C99 can use the library.
+  default_options: ['cpp_std=c++23', 'c_std=c99', 'buildtype=release', 'warning_level=2', 'b_ndebug=false',
     # Compiles each target as one unit, so that its headers and templates are compiled once.
     'unity=on', 'unity_size=100'],
 )
 
 cpp = meson.get_compiler('cpp')
-# The toolchains for devices are older, so cross builds only need C++23 as far as GCC 12 has it.
+# The toolchains for devices are older, so a cross build may use GCC 12.
 if cpp.get_id() == 'gcc' and not meson.is_cross_build() and cpp.version().version_compare('<16')
   error('Grape needs GCC 16 or later, but this is GCC @0@; set CC and CXX to another compiler'.format(cpp.version()))
 endif
 add_project_arguments('-Wall', '-Wextra', '-Wconversion', '-Wshadow', '-ffp-contract=off', language: ['c', 'cpp'])
-has_libcxx = cpp.get_define('_LIBCPP_VERSION', prefix: '#include <cstddef>') != ''
-# LLVM's library annotates std::mutex, so the analysis would complain about each class that wraps one.
-if cpp.get_id() == 'clang' and not has_libcxx
+if cpp.get_id() == 'clang'
   add_project_arguments('-Wthread-safety', language: 'cpp')
 elif cpp.get_id() == 'gcc'
   # gcc then collects its garbage less often, and compiles faster. The code is the same.

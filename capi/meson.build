@@ -119,7 +119,7 @@ endif
 
 # The libraries of the system that programs link after libgrape.a.
 static_needs = has_sleef ? ['sleef'] : []
-static_needs += has_libcxx ? 'c++' : 'stdc++'
+static_needs += cpp.get_define('_LIBCPP_VERSION', prefix: '#include <cstddef>') == '' ? 'stdc++' : 'c++'
 static_needs += {'linux': ['m', 'dl', 'pthread'], 'android': ['m', 'dl'], 'windows': ['bcrypt', 'pthread']}.get(system, [])
 static_flags = []
 foreach name : static_needs

@@ -53,7 +53,7 @@
         <configuration>
           <showWarnings>true</showWarnings>
           <compilerArgs>
-            <arg>-Xlint:all,-exports,-restricted,-varargs</arg>
+            <arg>-Xlint:all,-exports,-varargs</arg>
             <arg>-Werror</arg>
           </compilerArgs>
           <useModulePath>false</useModulePath> <!-- of tests -->

@@ -1,5 +1,5 @@
-// cat(a, b, ...): concatenates strings, characters and numbers into one string. std::format is
-// larger, and the cross compilers lack it. Thread-safe: pure functions.
+// cat(a, b, ...): concatenates strings, characters and numbers into one string, because the cross
+// compilers have no std::format. Thread-safe: pure functions.
 #pragma once
 
 #include <concepts>

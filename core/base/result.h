@@ -1,5 +1,5 @@
 // Result<T>: a value, or the Status that explains why there is none; and two macros that return
-// errors to the caller. Unlike std::expected, it converts from a Status and compiles quickly.
+// errors to the caller. Unlike std::expected, it converts from a Status.
 // Not thread-safe: an ordinary value type.
 #pragma once
 

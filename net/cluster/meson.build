@@ -3,6 +3,7 @@ cluster_lib = static_library('grape_cluster', raft_sources, link_sources, peer_h
   'balancer.cc', 'catalogue.cc', 'codec.cc', 'commands.cc', 'membership.cc', 'node.cc', 'ownership.cc',
   'placement.cc', 'recent_calls.cc', 'replica.cc', 'revival.cc', 'router.cc', 'sleep.cc', 'splitter.cc', 'tasks.cc',
   'view.cc', 'witnesses.cc', 'repair/clean_up.cc', 'repair/one_copy.cc', 'repair/own_tasks.cc',
+  override_options: 'c_std=c23,c2x',
   dependencies: [http_dep, libraft, dependency('libzstd')], kwargs: unit)
 cluster_dep = declare_dependency(link_with: cluster_lib, dependencies: http_dep)
 

@@ -175,7 +175,7 @@ def main():
         parser.error(f"{name}: no such test (known: {', '.join(CASES)})")
     # Only login shells have the default folders of Go and Rust in their path.
     cargo = os.environ.get("CARGO_HOME", os.path.expanduser("~/.cargo"))
-    os.environ["PATH"] = f"{BUILD}/node/bin:{os.environ['PATH']}:/usr/local/go/bin:{cargo}/bin"
+    os.environ["PATH"] = f"{os.environ['PATH']}:/usr/local/go/bin:{cargo}/bin"
     counts = {"passed": 0, "failed": 0, "skipped": 0}
     for name in options.names or CASES:
         started = time.monotonic()

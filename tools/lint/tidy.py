@@ -29,8 +29,6 @@ CONFIGURED = Path(os.environ.get("GRAPE_LINT_BUILD", BUILD / "test"))
 CACHE = Path(os.environ.get("GRAPE_CACHE") or Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "grape"))
 # The static analyser would spend its time in the macros of GoogleTest. Tests use fixed seeds on purpose.
 NOT_IN_TESTS = "-clang-analyzer-*,-bugprone-random-generator-seed,-bugprone-throwing-static-initialization"
-# The files in C use the library as a program in C99 would.
-NOT_IN_C = "-modernize-use-nullptr"
 
 
 class Command(NamedTuple):
@@ -56,7 +54,7 @@ def read_commands(tree: Tree, build: Path) -> dict[str, Command]:
 
 def default_command(tree: Tree, path: str) -> Command:
     """Returns flags for a file that Meson does not compile, such as the native code for Java and Node.js."""
-    flags = ["-std=c23" if path.endswith(".c") else "-std=c++23", "-I.", "-Ischema"]
+    flags = ["-std=c99" if path.endswith(".c") else "-std=c++23", "-I.", "-Ischema"]
     flags += [f"-I{tree.root}/{folder}" for folder in ("", "capi/include", "bindings/cpp")]
     if path.startswith("subprojects/packagefiles/"):
         library = f"subprojects/grape-{path.split('/')[2]}-*/*"
@@ -119,9 +117,8 @@ def check_group(tree: Tree, build: Path, command: Command, paths: list[str], ver
         if key and (CACHE / "tidy" / key).exists():
             return []
         names = "|".join(re.escape(os.path.basename(path)) for path in paths)
-        left_out = [NOT_IN_TESTS] * bool(TEST.search(paths[0])) + [NOT_IN_C] * (not is_cpp)
         done = run(str(build), PROGRAM, "--quiet", f"--config-file={CONFIG}", f"--header-filter=(^|/)({names})$",
-                   f"--checks={','.join(left_out)}", unit, "--", *command.flags)
+                   f"--checks={NOT_IN_TESTS if TEST.search(paths[0]) else ''}", unit, "--", *command.flags)
     found = [problem._replace(path=os.path.relpath(build / problem.path, tree.root))
              for problem in findings(done) if problem.text.startswith("error: ")]
     if done.returncode != 0 and (done.returncode != 1 or not found):

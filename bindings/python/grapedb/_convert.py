@@ -335,7 +335,7 @@ def _scratch_folder() -> Iterator[str]:
 
 
 def _copy_stdin(path: str) -> None:
-    """Python handles a signal that comes just before a read only after that read, so another thread reads."""
+    """Reads in another thread. A read in the main thread would delay a signal that came just before it."""
     with open(path, "wb") as copy, futures.ThreadPoolExecutor() as pool:
         copying = pool.submit(shutil.copyfileobj, sys.stdin.buffer, copy)
         while not copying.done():

@@ -176,8 +176,8 @@ class SnapshotSlots {
             const std::lock_guard<std::mutex> guard(mutex);
             return snapshot;
         }
-        void lock() { mutex.lock(); }
-        void unlock() { mutex.unlock(); }
+        void lock() GRAPE_THREAD_ATTRIBUTE(no_thread_safety_analysis) { mutex.lock(); }
+        void unlock() GRAPE_THREAD_ATTRIBUTE(no_thread_safety_analysis) { mutex.unlock(); }
         void swap(std::shared_ptr<const Snapshot>& other) { snapshot.swap(other); }
 
         mutable std::mutex mutex;

@@ -41,13 +41,14 @@ def copies_admit_only_the_readers_of_their_source(folder: str) -> None:
         top = Path(folder, str(i))
         shutil.copytree(f"{folder}/db", top / "home/db")
         (top / "to").mkdir()
+        # Opening replaces some files of the store, so those alone must not decide who can read the source.
+        store_group = pick.choice(groups)
         for path in (top / "to", *top.glob(part)):
-            os.chown(path, -1, pick.choice(groups))
+            os.chown(path, -1, store_group if path.parent.name == "store" else pick.choice(groups))
             path.chmod(path.stat().st_mode & mask if path.name != "to" else pick.choice([0o755, 0o2755]))
-        copy_everything(str(top), "home/db", "to")
-        # Opening replaces the store's log and manifest, so a group that lacked only those can now read the source.
         strangers = [each for each in ([], *([group] for group in groups)) if not is_open(top, "home/db", each)]
         assert strangers
+        copy_everything(str(top), "home/db", "to")
         for name in COPIES:
             assert all(is_private(top, f"to/{name}", each) for each in strangers), (part, oct(mask), name)
 

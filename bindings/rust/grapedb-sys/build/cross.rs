@@ -22,7 +22,7 @@ pub fn write_cross_file(target: &Target, folder: &Path) -> Result<PathBuf, Strin
         tool.map(|tool| tool.to_command()).map_err(|error| error.to_string())
     };
     check_compiler(compiler(true)?, ("CXX", "probe.cc", "-std=c++23"), target, folder)?;
-    check_compiler(compiler(false)?, ("CC", "probe.c", "-std=c2x"), target, folder)?;
+    check_compiler(compiler(false)?, ("CC", "probe.c", "-std=c99"), target, folder)?;
     let archiver = build.try_get_archiver().map_err(|error| error.to_string())?;
     let system = if target.os == "macos" { "darwin" } else { &target.os };
     let lines = [

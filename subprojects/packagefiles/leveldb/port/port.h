@@ -16,6 +16,14 @@
 #include <string>
 #include <thread>
 
+// For functions that lock or unlock a std::mutex for their caller. LLVM's library annotates that
+// class, so clang would report them.
+#ifdef __clang__
+#define GRAPE_PASSES_LOCK __attribute__((no_thread_safety_analysis))
+#else
+#define GRAPE_PASSES_LOCK
+#endif
+
 namespace leveldb::port {
 
 class Mutex;
@@ -36,11 +44,11 @@ class Mutex {
     Mutex(const Mutex&) = delete;
     Mutex& operator=(const Mutex&) = delete;
 
-    void Lock() {
+    void Lock() GRAPE_PASSES_LOCK {
         mutex_.lock();
         set_owner(std::this_thread::get_id());
     }
-    void Unlock() {
+    void Unlock() GRAPE_PASSES_LOCK {
         set_owner({});
         mutex_.unlock();
     }

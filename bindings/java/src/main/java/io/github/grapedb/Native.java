@@ -50,6 +50,7 @@ final class Native {
     // --- loading ---
 
     /** Loads the libraries from the folder in the property grape.lib.path, from an Android app, or from the jar. */
+    @SuppressWarnings("restricted")
     private static String load() {
         String folder = System.getProperty("grape.lib.path");
         if (folder != null) {

@@ -97,6 +97,7 @@ final class NativeFiles {
         return platform.startsWith("windows");
     }
 
+    @SuppressWarnings("restricted")
     void loadFrom(Path folder) {
         for (String name : libraries) {
             // Only Windows does not search the folder of the native code.
