@@ -264,6 +264,33 @@ type Pair struct {
 	Score float32
 }
 
+// Pairs returns pairs of similar points, sorted by their first id and then by score: duplicates with a
+// Threshold, the nearest of each point with a Limit, or a join with the collection Other. It reads a page at
+// a time, and ends after an error.
+func (c *Collection) Pairs(ctx context.Context, request FindPairs) iter.Seq2[Pair, error] {
+	return func(yield func(Pair, error) bool) {
+		for page := request; ; {
+			found, err := result[struct {
+				A, B   []PointID
+				Scores []float32
+				Next   *PointID `json:"next_page_offset"`
+			}](ctx, c.scope, page)
+			if err != nil {
+				yield(Pair{}, err)
+				return
+			}
+			for i, score := range found.Scores {
+				if !yield(Pair{found.A[i], found.B[i], score}, nil) {
+					return
+				}
+			}
+			if page.Offset = found.Next; page.Offset == nil {
+				return
+			}
+		}
+	}
+}
+
 // NearestPairs chooses points at random, and finds for each of them the nearest others among them. This
 // shows the structure of a collection, for example for clustering.
 func (c *Collection) NearestPairs(ctx context.Context, request SearchMatrix) ([]Pair, error) {

@@ -1179,3 +1179,52 @@ func (r FacetNumbers) encode(m *message) {
 }
 
 func (FacetNumbers) operation() string { return "facet_numbers" }
+
+// FindPairs is the request find_pairs. Returns pairs of similar points page by page: duplicates,
+// the nearest of each point, or a join with another collection.
+type FindPairs struct {
+	// The name of the collection or an alias. Default: the collection whose method is called.
+	CollectionName string
+	// Only return pairs with this score or a better one. Default: any score.
+	Threshold *float64
+	// Maximum number of pairs for each point. Default: all with a threshold, otherwise 10.
+	Limit int
+	// Name of the vectors to compare. Default: the unnamed vector.
+	Using string
+	// Only use points that match. Default: all points.
+	Filter Filter
+	// The collection that has the second point of each pair. Default: the same points are on both
+	// sides.
+	Other string
+	// Name of the vectors in Other. Default: the same as using.
+	OtherUsing string
+	// Only use points of Other that match. Default: all points.
+	OtherFilter Filter
+	// Settings of the searches.
+	Params *SearchParams
+	// How many cores the searches of dense vectors may use. Default: one. A cluster ignores it.
+	Threads int
+	// The id of the first point whose pairs are returned. Default: the first id.
+	Offset *PointID
+	// Maximum number of points whose pairs are in one reply. Default: 1000.
+	PageSize int
+}
+
+func (r FindPairs) encode(m *message) {
+	m.open()
+	m.collectionName(r.CollectionName)
+	m.optionalNumber("threshold", r.Threshold)
+	m.integer("limit", r.Limit)
+	m.text("using", r.Using)
+	m.filter("filter", r.Filter)
+	m.text("other", r.Other)
+	m.text("other_using", r.OtherUsing)
+	m.filter("other_filter", r.OtherFilter)
+	optional(m, "params", r.Params)
+	m.integer("threads", r.Threads)
+	optional(m, "offset", r.Offset)
+	m.integer("page_size", r.PageSize)
+	m.close()
+}
+
+func (FindPairs) operation() string { return "find_pairs" }

@@ -5,6 +5,7 @@
 #include "core/engine/database_impl.h"
 #include "core/engine/info.h"
 #include "core/engine/negations.h"
+#include "core/engine/pairs.h"
 #include "core/engine/read/cached_search.h"
 #include "core/engine/read/explain_query.h"
 #include "core/engine/read/query_groups.h"
@@ -128,7 +129,8 @@ struct Reader {
 
     template <typename Body>
     Result<reply::ReplyBody> operator()(const Body& body) const {
-        if constexpr (is_read(request::kKindOf<Body>)) return wrap<reply::ReplyTo<Body>>(run(body));
+        if constexpr (is_read(request::kKindOf<Body>) && !std::is_same_v<Body, request::FindPairs>)
+            return wrap<reply::ReplyTo<Body>>(run(body));
         return Status::make_internal("request: is not a read");
     }
 };
@@ -207,7 +209,11 @@ Result<reply::ReplyBody> DatabaseImpl::dispatch(const request::Request& request,
     if (request.transaction != 0) return transact(request, stop);
     const auto run = [&]<typename Body>(const Body& body) -> Result<reply::ReplyBody> {
         constexpr Kind kKind = request::kKindOf<Body>;
-        if constexpr (is_read(kKind)) {
+        if constexpr (std::is_same_v<Body, request::FindPairs>) {
+            return wrap(find_pairs(body, [&](request::RequestBody own) {
+                return run_if_allowed(request.with_body(std::move(own)), stop);
+            }));
+        } else if constexpr (is_read(kKind)) {
             return read_current(request, stop);
         } else if constexpr (kKind == Kind::points) {
             return wrap(write_points(request, stop));

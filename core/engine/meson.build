@@ -2,7 +2,7 @@ engine_read_sources = files(
   'database.cc', 'database_impl.cc', 'dispatch.cc', 'health.cc', 'info.cc', 'memory_plan.cc', 'restore.cc',
   'run_erase.cc', 'run_maintenance.cc', 'run_salvage.cc', 'run_upgrade.cc', 'run_write.cc', 'running_calls.cc',
   'transact.cc', 'read/cached_search.cc', 'read/example_reader.cc', 'read/explain_query.cc', 'read/group_search.cc',
-  'negations.cc', 'word_matches.cc', 'read/idf_weights.cc', 'read/ids_of_keys.cc',
+  'negations.cc', 'pairs.cc', 'word_matches.cc', 'read/idf_weights.cc', 'read/ids_of_keys.cc',
   'read/order_field.cc', 'read/pages.cc', 'read/plain_search.cc', 'read/point_columns.cc',
   'read/query_groups.cc', 'read/query_planner.cc', 'read/read_changes.cc', 'read/read_fields.cc', 'read/read_points.cc',
   'read/reply_points.cc', 'read/reply_size.cc', 'read/search_matrix.cc', 'read/search_points.cc',

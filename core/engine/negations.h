@@ -4,17 +4,12 @@
 // do not check again. Thread-safe: no shared state.
 #pragma once
 
-#include <functional>
-
-#include "core/reply/reply.h"
-#include "core/request/request.h"
+#include "core/engine/own_read.h"
 
 namespace grape::engine {
 
-// Runs a read on the points that the write will see, without the limits of strict mode.
-using OwnRead = std::function<base::Result<reply::ReplyBody>(const request::RequestBody&)>;
-
-// Reads nothing unless the request is a client's write whose filter has a negation.
+// Reads nothing unless the request is a client's write whose filter has a negation. `read` must
+// see the points that the write will see, without the limits of strict mode.
 base::Status check_negations(const request::Request& request, const OwnRead& read);
 
 }  // namespace grape::engine

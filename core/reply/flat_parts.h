@@ -39,6 +39,9 @@ template <typename Value>
 auto to_flat(const std::optional<Value>& value, FlatWriter& out) {
     return value ? to_flat(*value, out) : decltype(to_flat(*value, out))();
 }
+inline auto to_flat(const std::vector<float>& values, FlatWriter& out) {
+    return out.builder.CreateVector(values);
+}
 template <typename Item>
 auto to_flat(const std::vector<Item>& items, FlatWriter& out) {
     std::vector<decltype(to_flat(items[0], out))> list;

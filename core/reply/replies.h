@@ -323,6 +323,15 @@ struct NumbersReply {
     std::optional<uint64_t> payload_reads = {};
 };
 
+// Pair i consists of the points `a[i]` and `b[i]`.
+struct PairsReply {
+    std::vector<payload::PointId> a = {};
+    std::vector<payload::PointId> b = {};
+    std::vector<float> scores = {};
+    // `offset` for the next page; missing on the last page
+    std::optional<payload::PointId> next_page_offset = {};
+};
+
 void write_json(const WriteReply& in, base::JsonWriter& out);
 void write_json(const PointsReply& in, base::JsonWriter& out);
 void write_json(const ScrollReply& in, base::JsonWriter& out);
@@ -353,5 +362,6 @@ void write_json(const ChangesReply::Commit& in, base::JsonWriter& out);
 void write_json(const ChangesReply& in, base::JsonWriter& out);
 void write_json(const NumbersReply::Bucket& in, base::JsonWriter& out);
 void write_json(const NumbersReply& in, base::JsonWriter& out);
+void write_json(const PairsReply& in, base::JsonWriter& out);
 
 }  // namespace grape::reply

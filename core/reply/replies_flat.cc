@@ -240,4 +240,17 @@ Offset<fb::NumbersReply> to_flat(const NumbersReply& in, FlatWriter& out) {
     return table.Finish();
 }
 
+Offset<fb::PairsReply> to_flat(const PairsReply& in, FlatWriter& out) {
+    const auto a = to_flat(in.a, out);
+    const auto b = to_flat(in.b, out);
+    const auto scores = to_flat(in.scores, out);
+    const auto next_page_offset = to_flat(in.next_page_offset, out);
+    fb::PairsReplyBuilder table(out.builder);
+    table.add_a(a);
+    table.add_b(b);
+    table.add_scores(scores);
+    table.add_next_page_offset(next_page_offset);
+    return table.Finish();
+}
+
 }  // namespace grape::reply

@@ -31,5 +31,6 @@ Offset<fb::CommitChanges> to_flat(const ChangesReply::Commit& in, FlatWriter& ou
 Offset<fb::ChangesReply> to_flat(const ChangesReply& in, FlatWriter& out);
 Offset<fb::NumberBucket> to_flat(const NumbersReply::Bucket& in, FlatWriter& out);
 Offset<fb::NumbersReply> to_flat(const NumbersReply& in, FlatWriter& out);
+Offset<fb::PairsReply> to_flat(const PairsReply& in, FlatWriter& out);
 
 }  // namespace grape::reply

@@ -265,4 +265,13 @@ void write_json(const NumbersReply& in, JsonWriter& out) {
     out.end_object();
 }
 
+void write_json(const PairsReply& in, JsonWriter& out) {
+    out.begin_object();
+    write_json(in.a, out.key("a"));
+    write_json(in.b, out.key("b"));
+    write_json(in.scores, out.key("scores"));
+    write_json(in.next_page_offset, out.key("next_page_offset"));
+    out.end_object();
+}
+
 }  // namespace grape::reply

@@ -11,7 +11,7 @@ struct ReplyBody
     : std::variant<WriteReply, PointsReply, ScrollReply, CountReply, QueryReply, QueryBatchReply,
                    FacetReply, ExplainReply, CollectionInfo, CollectionNames, ExistsReply,
                    AliasesReply, DatabaseInfoReply, VerifyReply, TransactionReply, GroupsReply,
-                   MatrixReply, ChangesReply, NumbersReply> {
+                   MatrixReply, ChangesReply, NumbersReply, PairsReply> {
     GRAPE_DECLARE_VARIANT(ReplyBody);
 };
 
@@ -24,6 +24,6 @@ using RepliesOfRequests =
                DatabaseInfoReply, WriteReply, WriteReply, WriteReply, WriteReply, VerifyReply,
                TransactionReply, WriteReply, TransactionReply, TransactionReply, TransactionReply,
                GroupsReply, MatrixReply, WriteReply, WriteReply, ChangesReply, WriteReply,
-               WriteReply, NumbersReply>;
+               WriteReply, NumbersReply, PairsReply>;
 
 }  // namespace grape::reply

@@ -127,6 +127,12 @@ Status finish(SearchMatrix& request, const FieldPath&) {
     return {};
 }
 
+Status finish(FindPairs& request, const FieldPath& at) {
+    if (request.other || (!request.other_using && request.other_filter == nullptr)) return {};
+    return Status::make_invalid(FieldPath(at, request.other_using ? "other_using" : "other_filter")
+                                    .say("needs other, which may name the same collection"));
+}
+
 Status finish(ScrollPoints& request, const FieldPath& at) {
     saturate(request.limit);
     if (request.any_order == false) request.any_order.reset();

@@ -17,6 +17,7 @@ base::Status finish(PointSelection& selection, const FieldPath& at);
 base::Status finish(ScrollPoints& request, const FieldPath& at);
 base::Status finish(FacetNumbers& request, const FieldPath& at);
 base::Status finish(FacetPoints& request, const FieldPath& at);
+base::Status finish(FindPairs& request, const FieldPath& at);
 base::Status finish(SearchMatrix& request, const FieldPath& at);
 base::Status finish(QuantizationParams& params, const FieldPath& at);
 base::Status finish(SearchParams& params, const FieldPath& at);

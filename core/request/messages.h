@@ -615,4 +615,33 @@ struct FacetNumbers {
     FilterPtr filter = nullptr;
 };
 
+// Returns pairs of similar points page by page: duplicates, the nearest of each point, or a join
+// with another collection.
+struct FindPairs {
+    std::string collection;
+    // only return pairs with this score or a better one; missing: any score
+    std::optional<float> threshold = std::nullopt;
+    // maximum number of pairs for each point; missing: all with a `threshold`, otherwise 10
+    std::optional<uint64_t> limit = std::nullopt;
+    // name of the vectors to compare; missing: the unnamed vector
+    std::string using_vector;
+    // only use points that match; missing: all points
+    FilterPtr filter = nullptr;
+    // the collection that has the second point of each pair; missing: the same points are on both
+    // sides
+    std::optional<std::string> other = std::nullopt;
+    // name of the vectors in `other`; missing: the same as `using`
+    std::optional<std::string> other_using = std::nullopt;
+    // only use points of `other` that match; missing: all points
+    FilterPtr other_filter = nullptr;
+    // settings of the searches
+    SearchParams params;
+    // how many cores the searches of dense vectors may use; missing: one. A cluster ignores it
+    std::optional<uint32_t> threads = std::nullopt;
+    // the id of the first point whose pairs are returned; missing: the first id
+    std::optional<payload::PointId> offset = std::nullopt;
+    // maximum number of points whose pairs are in one reply
+    uint64_t page_size = 1000;
+};
+
 }  // namespace grape::request

@@ -16,7 +16,7 @@ struct RequestBody
                    ResumeBackground, VerifyDatabase, BeginTransaction, CommitTransaction,
                    RollbackTransaction, SetSavepoint, RollbackToSavepoint, QueryGroups,
                    SearchMatrix, CreateVectorName, DeleteVectorName, GetChanges, EraseDeleted,
-                   RenameCollection, FacetNumbers> {
+                   RenameCollection, FacetNumbers, FindPairs> {
     GRAPE_DECLARE_VARIANT(RequestBody);
 };
 
@@ -67,6 +67,7 @@ inline constexpr Operation kOperations[] = {
     {"erase_deleted", Kind::maintenance, Permission::manage},
     {"rename_collection", Kind::settings, Permission::manage},
     {"facet_numbers", Kind::read, Permission::read},
+    {"find_pairs", Kind::search, Permission::read},
 };
 
 }  // namespace grape::request

@@ -72,6 +72,11 @@ struct Request {
     bool has_format_6 = false;
     bool is_copy = false;   // the write has stored points, whose values must not be refused
     bool is_local = false;  // the writer is this process, whose time zone is known
+
+    // Returns a read with the same client and the same limits of time.
+    Request with_body(RequestBody read) const {
+        return {std::move(read), {}, 0, timeout_s, server_timeout_s, is_internal};
+    }
 };
 
 }  // namespace grape::request

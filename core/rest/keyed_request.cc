@@ -373,6 +373,12 @@ Status Translation::store(request::RequestBody& body, const KeySelectors& select
             if (each.with_lookup && scope_of(each.with_lookup->collection, {})->keys != nullptr)
                 lookup_.swap(each.with_lookup);
             return store_read(each.search, selectors);
+        } else if constexpr (std::is_same_v<Body, request::FindPairs>) {
+            // Several points can have the same id there, so an id would name neither a point nor a
+            // page.
+            if (selects(selectors.own) || execute_.shard_keys(each.collection) != nullptr ||
+                (each.other && execute_.shard_keys(*each.other) != nullptr))
+                return Status::make_unsupported("find_pairs: not supported with shard keys");
         } else if constexpr (requires { each.filter; } ||
                              std::is_same_v<Body, request::GetPoints>) {
             return store_read(each, selectors);

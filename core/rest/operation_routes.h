@@ -78,6 +78,8 @@ inline constexpr Route kOperationRoutes[] = {
      request::Permission::manage, "", nullptr, ResultForm::unchanged},
     {"POST", "/collections/{collection_name}/facet/numbers", "facet_numbers",
      request::Permission::read, "", nullptr, ResultForm::unchanged},
+    {"POST", "/collections/{collection_name}/points/pairs", "find_pairs", request::Permission::read,
+     "", nullptr, ResultForm::unchanged},
 };
 
 }  // namespace grape::rest

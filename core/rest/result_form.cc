@@ -98,6 +98,7 @@ struct StandardIds {
     void operator()(reply::GroupsReply::Group& group) const { visit(group.points, group.lookup); }
     void operator()(reply::MatrixReply& matrix) const { visit(matrix.pairs); }
     void operator()(reply::MatrixReply::Pair& pair) const { visit(pair.a, pair.b); }
+    void operator()(reply::PairsReply& page) const { visit(page.a, page.b, page.next_page_offset); }
     void operator()(reply::ChangesReply& changes) const { visit(changes.commits); }
     void operator()(reply::ChangesReply::Commit& commit) const {
         visit(commit.upserted, commit.deleted);

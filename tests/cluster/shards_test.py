@@ -102,6 +102,8 @@ def some_read():
         ("points/query/batch", {"searches": [some_search(), some_search()]}),
         ("points/query/groups", {"query": dense(), "using": "near", "group_by": "group", "limit": 4, **shown,
                                  "group_size": RANDOM.randrange(1, 20), "with_lookup": "other"}),
+        ("points/pairs", {"limit": 2, "using": "near", "filter": some_filter(), "page_size": 5,
+                          "other": RANDOM.choice([None, "c"])}),
         ("points/search/matrix/pairs", {"sample": 500, "limit": 2, "using": "near", "filter": some_filter()}),
     ])
 

@@ -242,6 +242,11 @@ export class Calls {
       { id: value, hits: hits.map(pointResult), lookup: lookup && pointResult(lookup) })) };
   }
 
+  async find_pairs(options, name) {
+    const found = await Array.fromAsync(this.#on(name).pairs({ ...options, page_size: 1 }));
+    return { a: found.map(each => each.a), b: found.map(each => each.b), scores: found.map(each => each.score) };
+  }
+
   async search_matrix_pairs(options, name) {
     return { pairs: await this.#on(name).nearestPairs(options) };
   }

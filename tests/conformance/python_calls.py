@@ -303,6 +303,10 @@ class Calls:
         found = self._wait(self._on(collection_name).search_groups(**options))
         return {"groups": [group_result(each) for each in found]}
 
+    def find_pairs(self, collection_name, **options):
+        found = self._take(self._on(collection_name).pairs(**options), 100)
+        return {name: [each[i] for each in found] for i, name in enumerate(("a", "b", "scores"))}
+
     def search_matrix_pairs(self, collection_name, **options):
         found = self._wait(self._on(collection_name).nearest_pairs(**options))
         return {"pairs": [each._asdict() for each in found]}

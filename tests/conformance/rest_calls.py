@@ -38,6 +38,7 @@ ROUTES = {
     "query_points": "POST ~/points/query",
     "query_batch_points": "POST ~/points/query/batch",
     "query_points_groups": "POST ~/points/query/groups",
+    "find_pairs": "POST ~/points/pairs",
     "search_matrix_pairs": "POST ~/points/search/matrix/pairs",
 }
 

@@ -76,6 +76,7 @@ GAPS = [
     Gap("bytes_and_bits", GRPC, "the client's messages have no int8 and no Hamming distance", has_own_types),
     Gap("change_feed", GRPC, "the messages have no change_feed_commits, and gRPC has the feed only as a stream",
         lambda step: step["call"] == "get_changes" or has_member(step["arguments"], "change_feed_commits")),
+    Gap("find_pairs", GRPC, "no method finds pairs", lambda step: step["call"] == "find_pairs"),
     Gap("facet_numbers", GRPC, "no method describes numbers", lambda step: step["call"] == "facet_numbers"),
     Gap("several_collections", GRPC, "an operation of a batch cannot name a collection",
         lambda step: has_member(step["arguments"].get("operations"), "collection_name")),

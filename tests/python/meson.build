@@ -9,7 +9,7 @@ extra_files = ['formats_test.py', 'pages_test.py', 'qdrant_test.py', 'questions_
 # These take long.
 extra_files += ['datatypes_test.py', 'deleting_test.py', 'indexes_test.py', 'multi_index_test.py', 'recall_test.py']
 extra_files += ['undoing_test.py', 'batch_threads_test.py', 'bytes_test.py', 'real_queries_test.py']
-extra_files += ['short_runs_test.py', 'lists_test.py', 'screening_test.py']
+extra_files += ['short_runs_test.py', 'lists_test.py', 'screening_test.py', 'pairs_test.py']
 release_files = ['deleting_test.py', 'multi_index_test.py', 'recall_test.py', 'undoing_test.py', 'real_queries_test.py']
 foreach name : ['aio_test.py', 'arguments_test.py', 'batches_test.py', 'paging_test.py', 'deleting_test.py',
                 'collection_test.py', 'database_test.py', 'directory_test.py', 'readonly_test.py',
@@ -23,7 +23,7 @@ foreach name : ['aio_test.py', 'arguments_test.py', 'batches_test.py', 'paging_t
                 'json_test.py', 'batch_threads_test.py', 'bytes_test.py', 'real_queries_test.py',
                 'short_runs_test.py', 'lists_test.py', 'reopening_test.py', 'ask_test.py', 'providers_test.py',
                 'documents_test.py', 'conversions_test.py', 'typos_test.py', 'patterns_test.py', 'equality_test.py',
-                'rounding_test.py', 'screening_test.py', 'spellings_test.py']
+                'rounding_test.py', 'screening_test.py', 'spellings_test.py', 'pairs_test.py']
   test('python_' + name.split('_')[0], from_path, args: ['pytest', files(name)],
     env: {'GRAPE_PACKAGE': package_parent / 'grapedb', 'GRAPE_UPSERT_MEMORY': upsert_memory.full_path()},
     depends: [package_lib, package_module, package_program, package_files, upsert_memory],

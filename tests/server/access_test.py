@@ -91,7 +91,7 @@ def a_body_cannot_reach_other_collections(folder):
             {"create_alias": {"collection_name": "d", "alias_name": "e"}}]})
         for path, body in [
                 ("query", lookup), ("query", {"prefetch": {"prefetch": [lookup], "query": [1, 1]}, "query": [1, 1]}),
-                ("query/batch", {"searches": [{}, lookup]}),
+                ("query/batch", {"searches": [{}, lookup]}), ("pairs", {"other": "d"}),
                 ("query/groups", {"query": [1, 1], "group_by": "n", "with_lookup": "e"}),
                 ("recommend", {"positive": [1], "limit": 1, "lookup_from": {"collection": "d"}}),
                 ("batch", {"operations": [{"delete": {"collection_name": "d", "points": [1]}}]})]:

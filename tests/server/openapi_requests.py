@@ -71,6 +71,7 @@ READS = [
     ("POST", f"{PLAIN}/points/query/batch", {"searches": [{"query": 99}, {"query": [1]}, {}],
                                              "on_error": "fail_query"}),
     ("POST", f"{PLAIN}/points/query/groups", {"query": [1, 2], **GROUPS}),
+    ("POST", f"{PLAIN}/points/pairs", {"limit": 1, "page_size": 1}),
     *(("POST", f"{PLAIN}/points/search/matrix/{form}", {"sample": 4}) for form in ("pairs", "offsets")),
     *(("POST", f"{PLAIN}/points/{route}", each)
       for kind, body in (("search", {"vector": {"name": "", "vector": [1, 2]}, **ALL}),

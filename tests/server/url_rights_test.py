@@ -24,7 +24,8 @@ REQUESTS = {
     "scroll_points": {}, "count_points": {}, "query_points": {}, "query_batch_points": {"searches": [{}]},
     "facet": {"key": "n"}, "facet_numbers": {"key": "n"}, "explain": {}, "optimize": {}, "get_changes": {},
     "create_field_index": {"field_name": "n", "field_schema": "integer"}, "delete_field_index": {"field_name": "n"},
-    "query_points_groups": {"group_by": "n"}, "search_matrix_pairs": {}, "rename_collection": {"new_name": "e"},
+    "query_points_groups": {"group_by": "n"}, "search_matrix_pairs": {}, "find_pairs": {},
+    "rename_collection": {"new_name": "e"},
     "create_vector_name": {"vector_name": "v", "dense": VECTOR}, "delete_vector_name": {"vector_name": "v"},
     **dict.fromkeys(["get_collections", "update_aliases", "database_info", "flush", "pause_background",
                      "resume_background", "verify", "erase_deleted", "begin_transaction", "commit_transaction",
@@ -79,6 +80,7 @@ def a_request_cannot_reach_beyond_the_rights_of_its_path(folder):
             {"create_alias": {"collection_name": "d", "alias_name": "e"}}]}}))
         begun = result(call(server, {"begin_transaction": {}}))["transaction"]
         for name, members, more in [
+                ("find_pairs", {"other": "d"}, {}),
                 ("query_points", lookup, {}), ("explain", lookup, {}), ("explain", {"prefetch": [lookup]}, {}),
                 ("query_batch_points", {"searches": [{"collection_name": "d"}]}, {}),
                 ("query_points_groups", {"group_by": "n", "with_lookup": "e"}, {}),

@@ -142,6 +142,7 @@ void add_reads(std::vector<Operation>& out) {
     add("scroll_points", R"("order_by": {"key": "n"}, "limit": 2)");
     add("facet", R"("key": "n")");
     add("facet_numbers", R"("key": "n", "interval": 1000)");
+    add("find_pairs", R"("limit": 2, "page_size": 3)");
     add("query_batch_points", "\"searches\": [{" + query + "}, {\"query\": 2}]");
     add("query_points_groups", query + R"(, "group_by": "n", "limit": 2, "group_size": 1)");
     add("collection_exists", "");

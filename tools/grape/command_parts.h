@@ -13,7 +13,7 @@ using syntax::Command;
 using syntax::Option;
 using syntax::Value;
 
-extern const Command kSearch, kGet, kScroll, kCount, kFacet, kExplain, kRecall, kSetPayload,
+extern const Command kSearch, kPairs, kGet, kScroll, kCount, kFacet, kExplain, kRecall, kSetPayload,
     kDelete;
 extern const Command kHelp, kMan, kCompletions;
 

@@ -497,12 +497,12 @@ const Command kCluster = {.name = "cluster",
 
 std::span<const Command> listed_commands() {
     static const std::array kAll = {
-        kCreate,  kImport,       kExport,       kOptimize,     kSearch,      kGet,
-        kScroll,  kCount,        kFacet,        kExplain,      kRecall,      kSetPayload,
-        kDelete,  kEraseDeleted, kCreateVector, kDeleteVector, kCreateIndex, kDeleteIndex,
-        kInfo,    kVerify,       kHealth,       kInspect,      kBackup,      kSalvage,
-        kArchive, kRestore,      kChangeKey,    kRequest,      kServe,       kCluster,
-        kHelp};
+        kCreate,      kImport,  kExport,       kOptimize,     kSearch,       kPairs,
+        kGet,         kScroll,  kCount,        kFacet,        kExplain,      kRecall,
+        kSetPayload,  kDelete,  kEraseDeleted, kCreateVector, kDeleteVector, kCreateIndex,
+        kDeleteIndex, kInfo,    kVerify,       kHealth,       kInspect,      kBackup,
+        kSalvage,     kArchive, kRestore,      kChangeKey,    kRequest,      kServe,
+        kCluster,     kHelp};
     return kAll;
 }
 

@@ -136,6 +136,36 @@ const Command kCount = {
                  {"some points", "grape count my.grape words --where \"kind in (tree, shrub)\""}},
     .run = commands::run_count};
 
+const Command kPairs = {
+    .name = "pairs",
+    .summary = "find duplicates, the nearest of each point, or matches in another collection",
+    .text =
+        {"With --threshold alone, each pair of similar points appears once. With cosine and dot a "
+         "higher score is nearer, with the others a lower one.",
+         "Prints tables on a terminal, and otherwise JSON lines, one per pair."},
+    .arguments = {kDatabase, kCollection},
+    .options = {{.name = "threshold",
+                 .help = "only pairs with this score or a better one",
+                 .value = Value::real,
+                 .shown = "SCORE"},
+                number_option("limit",
+                              "maximum number of pairs for each point; the default is all "
+                              "with --threshold, otherwise 10",
+                              'k'),
+                text_option("other", "COLLECTION", "take the second point of each pair from there"),
+                text_option("other-using", "NAME", "name of the vector in --other"),
+                number_option("threads", "number of cores to use; the default is 1"),
+                kExact,
+                kEf,
+                kWantedRecall,
+                kWhere,
+                kFilter,
+                kUsing,
+                kReadOnly},
+    .examples = {{"duplicates", "grape pairs my.grape words --threshold 0.98"},
+                 {"the three nearest of each point", "grape pairs my.grape words --limit 3"}},
+    .run = commands::run_pairs};
+
 const Command kFacet = {
     .name = "facet",
     .summary = "count the points for each value of a payload field",

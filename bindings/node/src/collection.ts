@@ -336,6 +336,22 @@ export class Collection<P extends object = Payload> {
   }
 
   /**
+   * Returns pairs of similar points, sorted by their first id and then by score: duplicates with a
+   * `threshold`, the nearest of each point with a `limit`, or a join with the collection `other`. It reads
+   * a page at a time.
+   */
+  async *pairs(options: ReadOptions<requests.FindPairs> = {}): AsyncGenerator<Pair, void, undefined> {
+    type Page = { a: PointId[]; b: PointId[]; scores: number[]; next_page_offset: PointId | null };
+    let body = checked(options);
+    for (;;) {
+      const page = await this.#send<Page>('find_pairs', body);
+      yield* page.scores.map((score, i) => ({ a: page.a[i]!, b: page.b[i]!, score }));
+      if (page.next_page_offset === null) return;
+      body = { ...body, offset: page.next_page_offset };
+    }
+  }
+
+  /**
    * Chooses points at random, and finds for each of them the nearest others among them. This shows the
    * structure of a collection, for example for clustering.
    */

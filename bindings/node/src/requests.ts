@@ -704,3 +704,36 @@ export interface FacetNumbers {
   /** Only count points that match. Default: all points. */
   filter?: FilterLike;
 }
+
+/**
+ * Returns pairs of similar points page by page: duplicates, the nearest of each point, or a join with
+ * another collection.
+ */
+export interface FindPairs {
+  /** The name of the collection or an alias. */
+  collection_name: string;
+  /** Only return pairs with this score or a better one. Default: any score. */
+  threshold?: number;
+  /** Maximum number of pairs for each point. Default: all with a `threshold`, otherwise 10. */
+  limit?: number;
+  /** Name of the vectors to compare. Default: the unnamed vector. */
+  using?: string;
+  /** Only use points that match. Default: all points. */
+  filter?: FilterLike;
+  /**
+   * The collection that has the second point of each pair. Default: the same points are on both sides.
+   */
+  other?: string;
+  /** Name of the vectors in `other`. Default: the same as `using`. */
+  other_using?: string;
+  /** Only use points of `other` that match. Default: all points. */
+  other_filter?: FilterLike;
+  /** Settings of the searches. Default: none. */
+  params?: SearchParams;
+  /** How many cores the searches of dense vectors may use. Default: one. A cluster ignores it. */
+  threads?: number;
+  /** The id of the first point whose pairs are returned. Default: the first id. */
+  offset?: PointId;
+  /** Maximum number of points whose pairs are in one reply. Default: `1000`. */
+  page_size?: number;
+}

@@ -19,7 +19,7 @@ from ._native import COLUMNS, Buffer, encode_batch, encode_get, encode_groups, r
 from ._types import (Durability, FieldType, PayloadSelection, PointId, PointIds, Prefetch, Query,
                      VectorParams, Vectors, VectorSelection)
 from .embedders import Reranker
-from .errors import Error, NotFoundError
+from .errors import Error, InvalidError, NotFoundError
 from .filters import FilterLike, Ordered, filter_json
 from .results import Changes, FacetValue, Group, Hit, HitArrays, Numbers, OrderedPoint, Pair, Point, Points
 
@@ -390,6 +390,42 @@ class Collection(_CollectionWrites):
             reply = self._read("query_points_groups", {**body, "group_by": by, "group_size": size,
                                                        "with_lookup": lookup})
         return replies.groups(reply, read_groups(reply))
+
+    def pairs(self, threshold: float | None = None, *, limit: int | None = None,
+              other: Collection | str | None = None, filter: FilterLike | None = None,
+              other_filter: FilterLike | None = None, using: str = "", other_using: str | None = None,
+              exact: bool = False, recall: float | None = None, threads: int = 1) -> Iterator[Pair]:
+        """Returns an iterator over pairs of similar points, sorted by their first id and then by score.
+
+        >>> [(pair.a, pair.b) for pair in words.pairs(0.5)]  # duplicates: each pair once
+        [(1, 3), (2, 3)]
+        >>> [(pair.a, pair.b) for pair in words.pairs(limit=1)]  # the nearest of each point
+        [(1, 3), (2, 3), (3, 1)]
+
+        It searches for up to 1000 points at a time, so its memory does not grow with the collection.
+
+        Args:
+            threshold: Only pairs with this score or a better one.
+            limit: The maximum number of pairs for each point. Default: all with a `threshold`, otherwise 10.
+            other: A collection of the same database, or its name. It has the point `b` of each pair.
+            filter: Only these points of this collection are used. `other_filter` selects those of `other`.
+            using: The name of the vectors. `other_using` names those of `other`, if that differs.
+            exact: Miss no pair. By default, the searches use the index, and find the share `recall`.
+        """
+        if other is not None and not isinstance(other, str):
+            if getattr(other, "_connection", None) is not self._connection:
+                raise InvalidError("other: expected a collection of the same database, or its name")
+            other = other.name
+        body = {"threshold": threshold, "limit": limit, "filter": filter_json(filter), "using": using,
+                "other": other, "other_filter": filter_json(other_filter), "other_using": other_using,
+                "params": {"exact": exact, "recall": recall}, "threads": threads}
+        while True:
+            page = self._send("find_pairs", body)
+            for pair in map(Pair._make, zip(page["a"], page["b"], page["scores"], strict=True)):
+                yield pair
+            body["offset"] = page["next_page_offset"]
+            if body["offset"] is None:
+                return
 
     def nearest_pairs(self, sample: int = 10, limit: int = 3, *, using: str = "",
                       filter: FilterLike | None = None) -> list[Pair]:

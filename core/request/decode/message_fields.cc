@@ -141,6 +141,9 @@ std::span<const Alternative> alternatives_of<RequestBody>() {
         {.name = "facet_numbers",
          .type = type_of<FacetNumbers>,
          .emplace = emplace<RequestBody, FacetNumbers>},
+        {.name = "find_pairs",
+         .type = type_of<FindPairs>,
+         .emplace = emplace<RequestBody, FindPairs>},
     };
     return list;
 }

@@ -135,6 +135,8 @@ const MessageType& type_of<RenameCollection>();
 template <>
 const MessageType& type_of<FacetNumbers>();
 template <>
+const MessageType& type_of<FindPairs>();
+template <>
 std::span<const Alternative> alternatives_of<AliasOperation>();
 template <>
 std::span<const Alternative> alternatives_of<PointOperation>();

@@ -129,6 +129,20 @@ constexpr Field kFacetNumbers[] = {
     field<&FacetNumbers::dates>("dates", 3),
     field<&FacetNumbers::filter, as::Filter>("filter", 4),
 };
+constexpr Field kFindPairs[] = {
+    field<&FindPairs::collection, as::CollectionName>("collection_name", 0, {.mandatory = true}),
+    field<&FindPairs::threshold>("threshold", 1),
+    field<&FindPairs::limit>("limit", 2, {.min = 1, .max = limits::batch_result_count_max}),
+    field<&FindPairs::using_vector, as::VectorName>("using", 3),
+    field<&FindPairs::filter, as::Filter>("filter", 4),
+    field<&FindPairs::other, as::CollectionName>("other", 5),
+    field<&FindPairs::other_using, as::VectorName>("other_using", 6),
+    field<&FindPairs::other_filter, as::Filter>("other_filter", 7),
+    field<&FindPairs::params>("params", 8),
+    field<&FindPairs::threads>("threads", 9, {.min = 1}),
+    field<&FindPairs::offset>("offset", 10),
+    field<&FindPairs::page_size>("page_size", 11, {.min = 1, .max = limits::queries_per_batch_max}),
+};
 
 }  // namespace
 
@@ -258,6 +272,15 @@ const MessageType& type_of<FacetNumbers>() {
                                       .ignored = "timeout consistency",
                                       .unsupported = "shard_key",
                                       .finish = finisher<FacetNumbers>()};
+    return type;
+}
+
+template <>
+const MessageType& type_of<FindPairs>() {
+    static constexpr MessageType type{.fields = kFindPairs,
+                                      .ignored = "timeout consistency",
+                                      .unsupported = "shard_key",
+                                      .finish = finisher<FindPairs>()};
     return type;
 }
 

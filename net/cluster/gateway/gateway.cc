@@ -4,6 +4,7 @@
 
 #include "core/base/check.h"
 #include "core/engine/negations.h"
+#include "core/engine/pairs.h"
 #include "core/engine/read/reply_size.h"
 #include "net/cluster/gateway/changes.h"
 #include "net/cluster/gateway/examples.h"
@@ -121,6 +122,14 @@ struct Dispatch {
     }
     Body operator()(const request::QueryGroups& request) const {
         return as_body(search_groups(context, request));
+    }
+    Body operator()(const request::FindPairs& request) const {
+        return as_body(engine::find_pairs(request, [this](request::RequestBody own) -> Body {
+            const request::Request read = context.request.with_body(std::move(own));
+            GRAPE_ASSIGN(reply::Reply found,
+                         execute(context.host, defaults, read, context.consistency));
+            return std::move(found.body);
+        }));
     }
     Body operator()(const request::GetChanges& request) const {
         return as_body(read_changes(context, request));

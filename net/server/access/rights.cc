@@ -91,6 +91,8 @@ Status check_request(const Rights& rights, const Permission& permission,
     }
     if (const auto* explain = std::get_if<request::ExplainQuery>(&body))
         return check_lookups(rights, *explain);
+    if (const auto* pairs = std::get_if<request::FindPairs>(&body); pairs && pairs->other)
+        return check_collection(rights, *pairs->other, Level::read);
     if (const auto* groups = std::get_if<request::QueryGroups>(&body)) {
         GRAPE_TRY(check_search(rights, groups->search));
         if (!groups->with_lookup) return {};

@@ -10,7 +10,7 @@ from cli_support import GRAPE, grape, rows, write, write_lines, write_npy
 from programs import ROOT
 
 PAGE = ROOT / "docs/cli.md"
-COMMANDS = ["create", "import", "export", "optimize", "search", "get", "scroll", "count", "facet",
+COMMANDS = ["create", "import", "export", "optimize", "search", "pairs", "get", "scroll", "count", "facet",
             "explain", "set-payload", "delete", "create-index", "delete-index", "info", "verify",
             "inspect", "backup", "request", "serve", "cluster", "help"]
 

@@ -91,6 +91,19 @@ def facet_counts_values(folder):
     assert "no values" in grape(folder, "facet", "db", "c", "other").err
 
 
+def pairs_are_printed_from_all_pages(folder):
+    grape(folder, "create", "db", "c", "--dim", 1, "--distance", "euclid")
+    points = [{"id": i, "vector": [i // 2], "payload": {"n": i}} for i in range(1100)]
+    grape(folder, "import", "db", "c", write_lines(folder, points))
+    pairs = ["pairs", "db", "c"]
+    expected = [{"a": i, "b": i + 1, "score": 0} for i in range(0, 1100, 2)]
+    assert grape(folder, *pairs, "--threshold", 0).points() == expected
+    assert grape(folder, *pairs, "-k", 1, "--where", "n = 7", "--other", "c").points() == [{"a": 7, "b": 6, "score": 0}]
+    lines = on_terminal(folder, *pairs, "--threshold", 0, "--where", "n < 2")
+    assert [line.split()[:2] for line in lines] == [["a", "b"], ["0", "1"]], lines
+    assert "no pairs" in grape(folder, *pairs, "--threshold", -1).err
+
+
 def set_payload_says_how_many_points_it_changed(folder):
     fill(folder)
     base = ["set-payload", "db", "c", '{"seen": true, "word": null}']

@@ -24,6 +24,7 @@ support::Exit run_recall(const syntax::Arguments& arguments, support::Output& ou
 support::Exit run_get(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_count(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_scroll(const syntax::Arguments& arguments, support::Output& out);
+support::Exit run_pairs(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_facet(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_set_payload(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_delete(const syntax::Arguments& arguments, support::Output& out);

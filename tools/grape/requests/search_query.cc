@@ -63,8 +63,8 @@ std::string vector_by_own_model(const syntax::Arguments& arguments, Session& ses
     return is_usable ? support::embed(model, arguments.text("text")) : "null";
 }
 
-// Returns `,"params":{...}` for --exact, --ef or --recall, or an empty string without these
-// options.
+}  // namespace
+
 std::string params_member(const syntax::Arguments& arguments) {
     if (const std::optional<double> recall = arguments.real("recall")) {
         if (arguments.has("exact") || arguments.has("ef")) {
@@ -77,8 +77,6 @@ std::string params_member(const syntax::Arguments& arguments) {
     if (!ef) return ",\"params\":{\"exact\":true}";
     return cat(",\"params\":{\"hnsw_ef\":", *ef, "}");
 }
-
-}  // namespace
 
 std::string field_to_rank(const syntax::Arguments& arguments, bool has_meaning, Session& session) {
     const std::string collection = arguments.text("COLLECTION"), field = arguments.text("field");

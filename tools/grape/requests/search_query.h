@@ -24,6 +24,9 @@ bool has_query(const syntax::Arguments& arguments);
 // Reads the options --vector, --id, --file and --row, or runs the --embedder. Checks --text and
 // --field.
 SearchQuery read_query(const syntax::Arguments& arguments);
+// Returns `,"params":{...}` for --exact, --ef or --recall, or an empty string without these
+// options.
+std::string params_member(const syntax::Arguments& arguments);
 // Returns the members `query`, `using`, `params`, `prefetch` and `limit` of a search. With a vector
 // and words, the results of both are combined. Finds the field to rank if --field is not given.
 std::string query_members(const syntax::Arguments& arguments, const SearchQuery& query,

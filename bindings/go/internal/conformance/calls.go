@@ -103,7 +103,7 @@ func init() {
 		"pause_background":    whole((*grape.Database).PauseBackground),
 		"resume_background":   whole((*grape.Database).ResumeBackground),
 
-		"upsert_points": upsert, "scroll_points": scroll,
+		"upsert_points": upsert, "scroll_points": scroll, "find_pairs": findPairs,
 		"open": open, "backup": backup, "begin_transaction": begin,
 		"close": func(c *calls, _ step) (any, error) { return true, c.db().Close() },
 		"get_point": func(c *calls, s step) (any, error) {
@@ -273,4 +273,18 @@ func scroll(c *calls, s step) (any, error) {
 		found = append(found, point)
 	}
 	return page(found), nil
+}
+
+// findPairs reads all pairs, from pages of one point.
+func findPairs(c *calls, s step) (any, error) {
+	request := request[grape.FindPairs](s)
+	request.PageSize = 1
+	a, b, scores := []any{}, []any{}, []any{}
+	for pair, err := range c.collection(s).Pairs(c.ctx, request) {
+		if err != nil {
+			return nil, err
+		}
+		a, b, scores = append(a, pair.A), append(b, pair.B), append(scores, pair.Score)
+	}
+	return object{"a": a, "b": b, "scores": scores}, nil
 }

@@ -318,6 +318,15 @@ impl<'c> Collection<'c> {
         self.read("query_points_groups", request, results::groups)
     }
 
+    /// Finds pairs of similar points, sorted by their first id and then by score: duplicates with a
+    /// `threshold`, the nearest of each point with a `limit`, or a join with the collection `other`.
+    ///
+    /// A `for` loop over the call reads all pairs, a page at a time. `run()` and `.await` return a
+    /// single page, and the `offset` of the next one.
+    pub fn pairs(&self) -> Call<'c, FindPairs, crate::PairPage> {
+        self.send("find_pairs", FindPairs::default(), crate::pairs::page)
+    }
+
     /// Chooses points at random, and finds for each of them the nearest others among them. This shows
     /// the structure of a collection, for example for clustering.
     pub fn nearest_pairs(&self) -> Call<'c, SearchMatrix, Vec<Pair>> {

@@ -45,6 +45,7 @@ mod ids;
 mod message;
 mod operations;
 mod options;
+mod pairs;
 mod payload;
 mod query;
 #[allow(clippy::all, warnings)]
@@ -75,6 +76,7 @@ pub use operations::{AliasOperation, Operation, RawRequest};
 pub use options::{
     AnyVectorParams, Durability, FieldType, IdfCorpus, MaxSim, Modifier, Named, OrderBy, Parts,
 };
+pub use pairs::{PairIter, PairPage};
 pub use payload::Payload;
 pub use query::{Fusion, Queries, Query, Recommend, Strategy};
 pub use requests::*;

@@ -2288,3 +2288,107 @@ impl<T> Call<'_, FacetNumbers, T> {
         self
     }
 }
+
+/// Returns pairs of similar points page by page: duplicates, the nearest of each point, or a join
+/// with another collection.
+#[derive(Clone, Debug, Default)]
+pub struct FindPairs {
+    pub(crate) threshold: Option<f64>,
+    pub(crate) limit: Option<u64>,
+    pub(crate) using: Option<String>,
+    pub(crate) filter: Option<Filter>,
+    pub(crate) other: Option<String>,
+    pub(crate) other_using: Option<String>,
+    pub(crate) other_filter: Option<Filter>,
+    pub(crate) params: Option<SearchParams>,
+    pub(crate) threads: Option<u64>,
+    pub(crate) offset: Option<PointId>,
+    pub(crate) page_size: Option<u64>,
+}
+
+impl Members for FindPairs {
+    fn members(&self, out: &mut Message) {
+        out.member("threshold", &self.threshold);
+        out.member("limit", &self.limit);
+        out.member("using", &self.using);
+        out.member("filter", &self.filter);
+        out.member("other", &self.other);
+        out.member("other_using", &self.other_using);
+        out.member("other_filter", &self.other_filter);
+        out.member("params", &self.params);
+        out.member("threads", &self.threads);
+        out.member("offset", &self.offset);
+        out.member("page_size", &self.page_size);
+    }
+}
+
+detach!(FindPairs);
+
+impl<T> Call<'_, FindPairs, T> {
+    /// Only return pairs with this score or a better one. Default: any score.
+    pub fn threshold(mut self, value: f64) -> Self {
+        self.request.threshold = Some(value);
+        self
+    }
+
+    /// Maximum number of pairs for each point. Default: all with a `threshold`, otherwise 10.
+    pub fn limit(mut self, value: u64) -> Self {
+        self.request.limit = Some(value);
+        self
+    }
+
+    /// Name of the vectors to compare. Default: the unnamed vector.
+    pub fn using(mut self, value: impl Into<String>) -> Self {
+        self.request.using = Some(value.into());
+        self
+    }
+
+    /// Only use points that match. Default: all points.
+    pub fn filter(mut self, value: impl Into<Filter>) -> Self {
+        self.request.filter = Some(value.into());
+        self
+    }
+
+    /// The collection that has the second point of each pair. Default: the same points are on both
+    /// sides.
+    pub fn other(mut self, value: impl Into<String>) -> Self {
+        self.request.other = Some(value.into());
+        self
+    }
+
+    /// Name of the vectors in `other`. Default: the same as `using`.
+    pub fn other_using(mut self, value: impl Into<String>) -> Self {
+        self.request.other_using = Some(value.into());
+        self
+    }
+
+    /// Only use points of `other` that match. Default: all points.
+    pub fn other_filter(mut self, value: impl Into<Filter>) -> Self {
+        self.request.other_filter = Some(value.into());
+        self
+    }
+
+    /// Settings of the searches.
+    pub fn params(mut self, value: impl Into<SearchParams>) -> Self {
+        self.request.params = Some(value.into());
+        self
+    }
+
+    /// How many cores the searches of dense vectors may use. Default: one. A cluster ignores it.
+    pub fn threads(mut self, value: u64) -> Self {
+        self.request.threads = Some(value);
+        self
+    }
+
+    /// The id of the first point whose pairs are returned. Default: the first id.
+    pub fn offset(mut self, value: impl Into<PointId>) -> Self {
+        self.request.offset = Some(value.into());
+        self
+    }
+
+    /// Maximum number of points whose pairs are in one reply. Default: `1000`.
+    pub fn page_size(mut self, value: u64) -> Self {
+        self.request.page_size = Some(value);
+        self
+    }
+}

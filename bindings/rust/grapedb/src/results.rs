@@ -231,7 +231,7 @@ pub(crate) fn changes(_: Collection<'_>, mut result: Value) -> Changes {
     Changes { commits, position: result["position"].as_str().unwrap_or_default().into() }
 }
 
-fn json_id(value: &Value) -> PointId {
+pub(crate) fn json_id(value: &Value) -> PointId {
     match value {
         Value::String(text) => PointId::Text(text.clone()),
         other => PointId::Number(other.as_u64().unwrap_or_default()),

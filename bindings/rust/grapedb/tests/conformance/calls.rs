@@ -485,6 +485,18 @@ impl Calls {
                                         limit: unsigned);
                 changes_json(&run!(self, call))
             }
+            "find_pairs" => {
+                let call = set_options!(call!(Collection::pairs(&on)), arguments, threshold: number,
+                                        limit: unsigned, filter: filter, other: text, other_filter: filter);
+                let found = if self.is_async {
+                    block_on(call)?.pairs
+                } else {
+                    call.page_size(1).into_iter().collect::<grapedb::Result<_>>()?
+                };
+                let column = |of: fn(&Pair) -> Value| found.iter().map(of).collect::<Vec<_>>();
+                json!({"a": column(|pair| id_json(&pair.a)), "b": column(|pair| id_json(&pair.b)),
+                       "scores": column(|pair| json!(pair.score))})
+            }
             "search_matrix_pairs" => {
                 let call = call!(Collection::nearest_pairs(&on));
                 let call = set_options!(call, arguments, sample: unsigned, limit: unsigned, filter: filter);

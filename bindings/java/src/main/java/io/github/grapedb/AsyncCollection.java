@@ -183,6 +183,13 @@ public final class AsyncCollection {
         return session.readAsync(here(new Options.QueryGroups().withPayload(true), options), Replies::groups);
     }
 
+    /** Returns the pairs of some points: duplicates with a {@code threshold}, the nearest of each point with a
+     *  {@code limit}, or a join with the collection {@code other}. The next page begins with
+     *  {@code o.offset(page.next())}. */
+    public CompletableFuture<PairPage> pairsPage(Consumer<Options.FindPairs> options) {
+        return session.sendAsync(here(new Options.FindPairs(), options), Replies::pairPage);
+    }
+
     /** Chooses points at random, and finds the nearest others for each of them. This shows the structure of a
      *  collection, for example for clustering. */
     public CompletableFuture<List<Pair>> nearestPairs(Consumer<Options.SearchMatrix> options) {

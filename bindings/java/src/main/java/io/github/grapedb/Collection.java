@@ -186,6 +186,13 @@ public final class Collection {
         return session.read(here(new Options.QueryGroups().withPayload(true), options), Replies::groups);
     }
 
+    /** Returns the pairs of some points: duplicates with a {@code threshold}, the nearest of each point with a
+     *  {@code limit}, or a join with the collection {@code other}. The next page begins with
+     *  {@code o.offset(page.next())}. */
+    public PairPage pairsPage(Consumer<Options.FindPairs> options) {
+        return session.send(here(new Options.FindPairs(), options), Replies::pairPage);
+    }
+
     /** Chooses points at random, and finds the nearest others for each of them. This shows the structure of a
      *  collection, for example for clustering. */
     public List<Pair> nearestPairs(Consumer<Options.SearchMatrix> options) {
@@ -260,6 +267,11 @@ public final class Collection {
      *  written meanwhile may be included; to see one state of the collection, scroll in a transaction. */
     public Iterable<Point> scroll(Consumer<Options.ScrollPoints> options) {
         return () -> new Scroll(this, options);
+    }
+
+    /** Returns the pairs of all pages of {@link #pairsPage}, sorted by their first id and then by score. */
+    public Iterable<Pair> pairs(Consumer<Options.FindPairs> options) {
+        return () -> new Pairs(this, options);
     }
 
     /** Returns the points of {@link #scroll} as a stream. */

@@ -2264,4 +2264,87 @@ public final class Options {
             return this;
         }
     }
+
+    /** Returns pairs of similar points page by page: duplicates, the nearest of each point, or a
+     *  join with another collection. */
+    public static final class FindPairs extends Message {
+        public FindPairs() {
+            super("find_pairs");
+        }
+
+        /** The name of the collection or an alias. */
+        public FindPairs collectionName(String value) {
+            set("collection_name", value);
+            return this;
+        }
+
+        /** Only return pairs with this score or a better one. Default: any score. */
+        public FindPairs threshold(double value) {
+            set("threshold", value);
+            return this;
+        }
+
+        /** Maximum number of pairs for each point. Default: all with a {@code threshold},
+         *  otherwise 10. */
+        public FindPairs limit(long value) {
+            set("limit", value);
+            return this;
+        }
+
+        /** Name of the vectors to compare. Default: the unnamed vector. */
+        public FindPairs using(String value) {
+            set("using", value);
+            return this;
+        }
+
+        /** Only use points that match. Default: all points. */
+        public FindPairs filter(Filter filter) {
+            set("filter", filter);
+            return this;
+        }
+
+        /** The collection that has the second point of each pair. Default: the same points are
+         *  on both sides. */
+        public FindPairs other(String value) {
+            set("other", value);
+            return this;
+        }
+
+        /** Name of the vectors in {@code other}. Default: the same as {@code using}. */
+        public FindPairs otherUsing(String value) {
+            set("other_using", value);
+            return this;
+        }
+
+        /** Only use points of {@code other} that match. Default: all points. */
+        public FindPairs otherFilter(Filter filter) {
+            set("other_filter", filter);
+            return this;
+        }
+
+        /** Settings of the searches. Default: none. */
+        public FindPairs params(Consumer<SearchParams> options) {
+            set("params", new SearchParams(), options);
+            return this;
+        }
+
+        /** How many cores the searches of dense vectors may use. Default: one. A cluster ignores
+         *  it. */
+        public FindPairs threads(long value) {
+            set("threads", value);
+            return this;
+        }
+
+        /** The id of the first point whose pairs are returned. Default: the first id. */
+        public FindPairs offset(Object id) {
+            set("offset", Ids.one(id));
+            return this;
+        }
+
+        /** Maximum number of points whose pairs are in one reply. Default: {@code 1000}. */
+        public FindPairs pageSize(long value) {
+            set("page_size", value);
+            return this;
+        }
+    }
 }

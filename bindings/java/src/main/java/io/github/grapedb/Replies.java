@@ -106,6 +106,17 @@ final class Replies {
                 flag(members.get("vector_deleted")), flag(members.get("complete")));
     }
 
+    static PairPage pairPage(Object result) {
+        Map<String, Object> page = map(result);
+        List<?> a = (List<?>) page.get("a");
+        List<?> b = (List<?>) page.get("b");
+        List<Pair> pairs = new ArrayList<>();
+        for (Object score : (List<?>) page.get("scores")) {
+            pairs.add(new Pair(a.get(pairs.size()), b.get(pairs.size()), ((Number) score).doubleValue()));
+        }
+        return new PairPage(pairs, page.get("next_page_offset"));
+    }
+
     static List<Pair> pairs(Object result) {
         return Lists.map(items(result, "pairs"),
                 each -> new Pair(each.get("a"), each.get("b"), ((Number) each.get("score")).doubleValue()));

@@ -30,6 +30,7 @@ final class Conformance {
             Map.entry("facet", "facet"), Map.entry("facet_numbers", "facetNumbers"),
             Map.entry("query_points", "search"),
             Map.entry("query_batch_points", "searchMany"), Map.entry("query_points_groups", "searchGroups"),
+            Map.entry("find_pairs", "pairsPage"),
             Map.entry("search_matrix_pairs", "nearestPairs"), Map.entry("explain", "explain"),
             Map.entry("update_collection", "update"), Map.entry("create_field_index", "createIndex"),
             Map.entry("delete_field_index", "deleteIndex"), Map.entry("create_vector_name", "createVector"),
@@ -98,6 +99,14 @@ final class Conformance {
             Object result = call(target, METHODS.get(name), Arguments.options(arguments));
             if (target instanceof Collection && result instanceof Page page && !arguments.containsKey("order_by")) {
                 checkScroll(target, arguments, page);
+            }
+            if (target instanceof Collection && result instanceof PairPage page) {
+                arguments.put("page_size", 1L);
+                List<Object> all = new ArrayList<>();
+                ((Iterable<?>) call(target, "pairs", Arguments.options(arguments))).forEach(all::add);
+                if (!all.equals(page.pairs())) {
+                    throw new AssertionError("pairs() returned " + all + " instead of " + page);
+                }
             }
             return result;
         }

@@ -49,6 +49,10 @@ final class Results {
         if (result instanceof Page page) {
             return object("points", value(page.points()), "next_page_offset", page.next());
         }
+        if (result instanceof PairPage page) {
+            return object("a", Lists.map(page.pairs(), Pair::a), "b", Lists.map(page.pairs(), Pair::b),
+                    "scores", Lists.map(page.pairs(), Pair::score));
+        }
         if (result instanceof Group group) {
             return object("id", group.value(), "hits", value(group.hits()), "lookup", value(group.lookup()));
         }
