@@ -101,16 +101,20 @@ def test_checks_keep_the_filter_and_are_quiet_if_the_aim_is_met(data, warnings):
     assert info["checked_recall"] == 1 and not warnings
 
 
-@pytest.mark.parametrize(("index", "wide", "times"), [
-    ("graph", 1, 100), ("graph", 1, 1000), ("graph", 3, 10), ("partitions", 1, 20), ("partitions", 5, 10)])
-def test_dot_finds_results_for_queries_that_ignore_the_widest_dimensions(index, wide, times):
+@pytest.mark.parametrize(("distance", "index", "wide", "times"), [
+    ("dot", "graph", 1, 100), ("dot", "graph", 1, 1000), ("dot", "graph", 3, 10), ("dot", "partitions", 1, 20),
+    ("dot", "partitions", 5, 10), ("cosine", "graph", 3, 100), ("cosine", "graph", 8, 30),
+    ("cosine", "partitions", 3, 100), ("cosine", "partitions", 3, 10)])
+def test_queries_that_ignore_the_widest_dimensions_find_their_results(distance, index, wide, times):
     count = 17_000  # enough for partitions
     dice = np.random.default_rng(int(os.environ["GRAPE_SEED"]))
     vectors, queries = (dice.standard_normal((rows, 48), np.float32) + 0.25 for rows in (count, 100))
     vectors[:, :wide] *= times
     queries[:, :wide] = 0
+    if distance == "cosine":
+        vectors = unit(vectors)
     with grapedb.open("db") as db:
-        points = db.create_collection("c", dim=48, distance="dot", vector_index=index)
+        points = db.create_collection("c", dim=48, distance=distance, vector_index=index)
         points.create_index("half", "integer")
         points.upsert(range(count), vectors, [{"half": 2 * i // count} for i in range(count)])
         db.optimize()

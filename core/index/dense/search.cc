@@ -152,7 +152,7 @@ base::Status Search::search_rows(std::span<const uint32_t> rows) {
 // deviations above it. The limit is lower for few dimensions, where no score gets that far, and for
 // a narrow filter, which may select a region with average scores.
 bool Search::is_unguided() const {
-    if (source_.shape.distance != vector::Distance::dot || indexes_.graph == nullptr ||
+    if (!vector::higher_is_better(source_.shape.distance) || indexes_.graph == nullptr ||
         query_.effort.ef != 0)
         return false;
     const double share = static_cast<double>(matching()) / static_cast<double>(indexes_.current);

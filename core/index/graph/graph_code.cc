@@ -90,6 +90,8 @@ float stored_norm(const GraphShape& shape, const uint8_t* stored, std::vector<fl
 CodeScale::CodeScale(const GraphShape& shape, Parameters parameters)
     : shape_(shape), parameters_(std::move(parameters)) {
     per_step_ = std::clamp(1 / parameters_.step, kSmallest, kLargest);
+    if (!parameters_.centres.empty())
+        mean_squares_ = sum_of_squares(std::span(parameters_.centres).first(shape.dim));
     if (shape.distance != Distance::manhattan && !shape.has_exact_codes()) {
         rotation_ = std::make_shared<const vector::codes::Rotation>(shape.dim);
     }
@@ -120,7 +122,7 @@ void CodeScale::prepare(const uint8_t* stored, std::span<float> out) const {
 
 CodeScale CodeScale::train(const GraphShape& shape, base::Bytes sample, float norm_max,
                            float width) {
-    if (shape.has_exact_codes() && shape.distance != Distance::dot)
+    if (shape.has_exact_codes() && !vector::higher_is_better(shape.distance))
         return {shape, {1, 0, 0, std::vector<float>(shape.dim)}};
     const CodeScale plain(shape, {});
     const size_t dim = shape.dim;
@@ -239,21 +241,25 @@ void CodeScale::prepare_query(const void* query, std::span<float> out) const {
 }
 
 bool CodeScale::is_near_mean(const void* query, float key, double deviations) const {
-    GRAPE_DCHECK(shape_.distance == Distance::dot);
+    GRAPE_DCHECK(vector::higher_is_better(shape_.distance));
+    const bool is_cosine = shape_.distance == Distance::cosine;
+    // The mean length of the vectors, from train(). For a graph of version 0.3, it is too low.
+    const double length =
+        is_cosine ? 1 : std::max(0.0, 2.0 * parameters_.query_norm - parameters_.norm_max);
+    const double variance = std::max(0.0, length * length - mean_squares_) / shape_.dim;
+    // No query of length 1 has such a score near the mean. This spares most searches the rest.
+    if (is_cosine && -key >= std::sqrt(mean_squares_) + deviations * std::sqrt(variance))
+        return false;
     std::vector<float> values(shape_.dim);
     prepare_query(query, values);
-    double product = 0, own = 0, centre = 0;
+    double product = 0, own = 0;
     for (uint32_t d = 0; d < shape_.dim; ++d) {
-        const double value = values[d], mean = parameters_.centres[d];
-        product += value * mean;
+        const double value = values[d];
+        product += value * parameters_.centres[d];
         own += value * value;
-        centre += mean * mean;
     }
     // Vectors of similar lengths hardly vary along their mean.
-    if (centre > 0) own = std::max(0.0, own - product * product / centre);
-    // The mean length of the vectors, from train(). For a graph of version 0.3, it is too low.
-    const double length = std::max(0.0, 2.0 * parameters_.query_norm - parameters_.norm_max);
-    const double variance = std::max(0.0, length * length - centre) / shape_.dim;
+    if (mean_squares_ > 0) own = std::max(0.0, own - product * product / mean_squares_);
     return std::fabs(key + product) < deviations * std::sqrt(own * variance);
 }
 

@@ -92,7 +92,7 @@ class CodeScale {
     double link_weight(const uint8_t* code) const;
     // `query` must come from vector::encode_query().
     QueryFacts encode_query(const void* query, uint8_t* code, std::vector<float>& scratch) const;
-    // With the dot product: whether `key` differs from the query's key for the mean vector by less
+    // With dot and cosine: whether `key` differs from the query's key for the mean vector by less
     // than `deviations` times the standard deviation that keys have for a random query.
     bool is_near_mean(const void* query, float key, double deviations) const;
     // Returns a code distance that vectors with this exact key, or a nearer one, rarely exceed:
@@ -117,6 +117,7 @@ class CodeScale {
     GraphShape shape_;
     Parameters parameters_;
     float per_step_ = 1;
+    double mean_squares_ = 0;  // of the centres, without the extra dimensions
     std::shared_ptr<const vector::codes::Rotation> rotation_;  // null for Manhattan and floats
 };
 

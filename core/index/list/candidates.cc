@@ -190,7 +190,7 @@ Status Candidates::score(std::span<const Estimate> due, size_t count) {
             GRAPE_ASSIGN(const bool matches, query_.test->matches(place.row));
             if (!matches) continue;
         }
-        if (key < query_.top->bound()) hits_.push_back(*entry);
+        if (key < query_.top->bound()) hits_.push_back({*entry, key});
         query_.top->offer({key, place.row});
     }
     blocks_.clear();

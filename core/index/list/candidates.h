@@ -28,6 +28,11 @@ class Candidates {
     // What the items of the entries are. The query's test may reject untested rows before `find`.
     enum class Items : uint8_t { untested_rows, tested_rows, others };
 
+    // An entry whose exact score was better than the bound of the heap.
+    struct Hit : Estimate {
+        float key = 0;
+    };
+
     // `space` and what `query` refers to must outlive this object. See ListScanner::scan() for
     // `deviations`.
     Candidates(const Space& space, const FlatQuery& query, Items items, FindPlace find,
@@ -47,8 +52,7 @@ class Candidates {
     base::Status improve() { return defers_ ? guess() : score_until(&Estimate::likely); }
     // Scores all candidates that may be results.
     base::Status finish();
-    // The entries whose exact scores were better than the bound of the heap.
-    std::span<const Estimate> hits() const { return hits_; }
+    std::span<const Hit> hits() const { return hits_; }
     // While scores are deferred: the entries that will probably be the results.
     std::span<const Estimate> guesses() const { return guesses_; }
 
@@ -67,7 +71,8 @@ class Candidates {
     const FindPlace find_;
     const double deviations_;
     ListScanner scanner_;
-    std::vector<Estimate> pending_, hits_;
+    std::vector<Estimate> pending_;
+    std::vector<Hit> hits_;
     std::vector<std::pair<Place, const Estimate*>> places_;
     std::vector<const uint8_t*> vectors_;  // of these places; null unless they are in memory
     std::vector<VectorBlock> blocks_;      // own those that hold() has read last

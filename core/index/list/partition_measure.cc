@@ -70,7 +70,7 @@ class Probe {
         const double bound = walk_.candidates().bound();
         const std::vector<float> values = walk_.estimate_centres();
         const std::vector<PartitionWalk::Near> order = numbered(walk_.keys_of(values));
-        const std::span<const Estimate> hits = walk_.candidates().hits();
+        const std::span<const Candidates::Hit> hits = walk_.candidates().hits();
         for (const Candidate& result : top_.take()) {
             const auto hit = std::ranges::find(hits, result.row, &Estimate::item);
             if (hit != hits.end()) results.push_back(*hit);  // or else as near as the last result

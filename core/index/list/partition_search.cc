@@ -67,6 +67,8 @@ PartitionWalk::PartitionWalk(const ListFile& index, const FlatQuery& query, Find
                              double deviations)
     : index_(index),
       test_(query.test),
+      top_(*query.top),
+      ranks_(index.partitions()),
       candidates_(index.space(), query, Candidates::Items::untested_rows, std::move(find),
                   deviations),
       nearest_(kEndless) {
@@ -140,7 +142,40 @@ Status PartitionWalk::scan(const CodeList& list, uint32_t partition) {
         barren_ += entry == end ? 1 : 0;
     }
     if (std::isfinite(centre)) nearest_ = std::min(nearest_, centre);
+    ranks_[partition] = ++scanned_;
     return {};
+}
+
+size_t PartitionWalk::ranks_wanted(double times) const {
+    std::vector<uint32_t> ranks;
+    ranks.reserve(top_.size());
+    for (const Candidates::Hit& hit : candidates_.hits()) {
+        if (hit.key <= top_.bound()) ranks.push_back(ranks_[hit.list]);
+    }
+    // If most results come from elsewhere, misses matter less.
+    if (ranks.size() * 4 <= top_.size()) return 0;
+    const auto late = ranks.end() - 1 - std::ssize(ranks) / 10;
+    std::ranges::nth_element(ranks, late);
+    // A filter can rule out the first partitions.
+    const uint32_t first = test_ == nullptr ? 0 : *std::min_element(ranks.begin(), late + 1) - 1;
+    return std::min(first + static_cast<size_t>(times * (*late - first)), ranks_.size());
+}
+
+Status PartitionWalk::outlast(std::span<const float> values, std::span<const float> keys,
+                              double times) {
+    for (;;) {
+        GRAPE_TRY(candidates_.finish());
+        const size_t wanted = ranks_wanted(times);
+        // A short round would not be worth its cost.
+        if (wanted <= scanned_ || (wanted < ranks_.size() && wanted * 9 <= size_t{scanned_} * 10))
+            return {};
+        std::vector<Near> rest = centres_if(values, keys, [](float) { return true; });
+        std::erase_if(rest, [this](const Near& each) { return ranks_[each.second] != 0; });
+        const auto round = std::span(rest).first(wanted - scanned_);
+        sort_nearest(rest, keys, round.size());
+        announce(round);
+        GRAPE_TRY(scan_round(round));
+    }
 }
 
 // Zero vectors are nearer to their centres than their scores say.
@@ -245,7 +280,8 @@ Status search_partitions(const ListFile& index, const FlatQuery& query, const Fi
         if (!round.empty()) GRAPE_TRY(walk.scan_round(round));
         round_max = std::min(std::max(2 * round_max, kFirstRound), kRoundMax);
     }
-    return walk.candidates().finish();
+    constexpr double kTimes[] = {1.8, 2.4, 3, 3.5, 4, 1};
+    return walk.outlast(values, keys, kTimes[step]);
 }
 
 // The oldest file is the largest, and gives the others a bound.

@@ -13,6 +13,10 @@
 // after deletions, or if it does not know how many rows its filter passes. With the dot product,
 // deletions instead leave partitions without a rank (PartitionWalk::barren()).
 //
+// These limits were measured with stored vectors. For a query that is unlike them, the order of the
+// partitions can mean little. Its results then come from late partitions as often as from early
+// ones, and the search goes on until they stop coming (PartitionWalk::outlast()).
+//
 // Thread-safe if concurrent calls use different heaps and row tests.
 #pragma once
 
@@ -78,9 +82,13 @@ class PartitionWalk {
     // and those beyond the nearest. With the dot product: those whose centre would be a result,
     // also without a test, because their best vectors may have been deleted.
     size_t barren() const { return barren_; }
+    // Finishes the candidates. Then scans further partitions, in the order of `keys`, until it has
+    // scanned `times` as many as it took to find nine tenths of the results.
+    base::Status outlast(std::span<const float> values, std::span<const float> keys, double times);
     Candidates& candidates() { return candidates_; }
 
   private:
+    size_t ranks_wanted(double times) const;
     // Whether results may be further away than the usual vector of the nearest partition would be.
     bool is_beyond_nearest(uint32_t partition, double bound) const {
         const double radius = index_.radius(partition);
@@ -89,6 +97,9 @@ class PartitionWalk {
 
     const ListFile& index_;
     const RowTest* const test_;
+    const TopK& top_;
+    std::vector<uint32_t> ranks_;  // of each partition in the order of the scans, from 1; else 0
+    uint32_t scanned_ = 0;
     size_t barren_ = 0;
     const bool is_dot_ = index_.space().is_dot();
     Candidates candidates_;
