@@ -130,12 +130,13 @@ final class Filters {
                 }
             }
         }
-        Filter found = field.in(listed);
+        // A removal refuses an empty list as a likely mistake, so a range without numbers takes its place.
+        Filter found = listed.isEmpty() ? field.range(Map.of("gt", 0, "lt", 0)) : field.in(listed);
         List<String> prefixes = Spellings.prefixes(uuids, bound.toString(), isListed::test);
         if (!prefixes.isEmpty()) {
             Filter spelled = Filter.of(Map.of("should", prefixes.stream().map(field::prefix).toList()));
             found = found.or(field.in(uuids).and(spelled));
         }
-        return isNegated ? field.prefix("").and(found.not()) : found;
+        return isNegated ? field.wildcard("*").and(found.not()) : found;
     }
 }

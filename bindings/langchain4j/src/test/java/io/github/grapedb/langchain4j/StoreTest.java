@@ -11,6 +11,10 @@ import dev.langchain4j.data.segment.TextSegment;
 import dev.langchain4j.store.embedding.EmbeddingMatch;
 import dev.langchain4j.store.embedding.EmbeddingSearchRequest;
 import dev.langchain4j.store.embedding.filter.Filter;
+import dev.langchain4j.store.embedding.filter.comparison.ContainsString;
+import dev.langchain4j.store.embedding.filter.logical.And;
+import dev.langchain4j.store.embedding.filter.logical.Not;
+import dev.langchain4j.store.embedding.filter.logical.Or;
 import dev.langchain4j.store.embedding.filter.comparison.IsGreaterThan;
 import io.github.grapedb.Database;
 import io.github.grapedb.Distance;
@@ -141,9 +145,33 @@ class StoreTest {
             Filter filter = randomFilter(3);
             List<String> expected = all.keySet().stream().filter(id -> filter.test(all.get(id))).toList();
             assertThat(ids(filter)).as("%s", filter).containsExactlyInAnyOrderElementsOf(expected);
+            if (hasEmptySubstring(filter)) {
+                continue;
+            }
             store.removeAll(filter);
             assertThat(store.collection().count()).as("%s", filter).isEqualTo(all.size() - expected.size());
         }
+    }
+
+    private static boolean hasEmptySubstring(Filter filter) {
+        return switch (filter) {
+            case ContainsString is -> is.comparisonValue().isEmpty();
+            case Not not -> hasEmptySubstring(not.expression());
+            case And and -> hasEmptySubstring(and.left()) || hasEmptySubstring(and.right());
+            case Or or -> hasEmptySubstring(or.left()) || hasEmptySubstring(or.right());
+            default -> false;
+        };
+    }
+
+    @Test
+    void aRemovalRefusesAnEmptySubstringButNotARangeWithoutValues() {
+        add("b", Map.of("name", "b"));
+        assertThatThrownBy(() -> store.removeAll(metadataKey("name").containsString("")))
+                .hasMessageContaining("matches all points");
+        store.removeAll(not(metadataKey("name").isLessThan("c")));
+        assertThat(store.collection().count()).isEqualTo(1);
+        store.removeAll(not(metadataKey("name").isLessThan("a")));
+        assertThat(store.collection().count()).isZero();
     }
 
     @Test
