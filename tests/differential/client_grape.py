@@ -3,6 +3,7 @@
 import grapedb
 from pydantic import BaseModel
 from qdrant_client.http import models
+from qdrant_client.http.exceptions import UnexpectedResponse
 
 from grape_library import Grape, Refused
 
@@ -36,7 +37,10 @@ class ClientGrape(Grape):
                 return self.handle.request({operation: body})
             except grapedb.Error as error:
                 raise Refused(error.status, str(error)) from error
-        return getattr(self, operation)(collection_name, **body)
+        try:
+            return getattr(self, operation)(collection_name, **body)
+        except UnexpectedResponse as error:
+            raise Refused(error.status_code, error.content.decode()) from error
 
     def read(self, name, collection, body):
         """Calls a method of the client that reads points."""

@@ -236,7 +236,7 @@ def test_nodes_on_the_way_do_not_replace_results_of_an_unindexed_filter():
 
 def test_a_single_search_equals_one_in_a_batch():
     rng = np.random.default_rng(11)
-    vectors = (abs(embeddings(rng, 2010, 32)) * 200).astype("float32")
+    vectors = (abs(embeddings(rng, 2010, 32)) * 200).round().astype("float32")
     with grapedb.open("db") as db:
         for datatype, distance in (("float32", "Dot"), ("float16", "Cosine"), ("uint8", "Euclid")):
             points = create(db, 32, distance, datatype, datatype)
