@@ -167,9 +167,13 @@ Result<reply::PairsReply> PairSearch::run(reply::ScrollReply page) {
         GRAPE_TRY(search(open, limit));
         if (limit_) break;
         std::erase_if(open, [&](size_t i) { return points_[i].hits.size() < limit; });
-        // Strict mode refuses the search only if its own limit was not enough.
         const uint64_t allowed = other_.limits.max_query_limit;
-        limit = std::min(limit * kLimitGrowth, limit < allowed ? allowed : UINT64_MAX);
+        if (!open.empty() && limit >= allowed) {
+            return Status::make_limit("threshold: point ", points_[open[0]].id.to_string(),
+                                      " has too many pairs for strict mode (max_query_limit is ",
+                                      allowed, "); pass a limit");
+        }
+        limit = std::min(limit * kLimitGrowth, allowed);
     }
     for (const Point& each : points_) add_pairs(each, out);
     return out;

@@ -117,7 +117,7 @@ def test_strict_mode_limits_each_read(db, dice):
     db.request({"update_collection": {"collection_name": "c", "strict_mode_config": limits}})
     assert (list(points.pairs(limit=4)), list(points.pairs(0.01))) == expected
     for options in {"threshold": 100}, {"limit": 6}:
-        with pytest.raises(grapedb.Error, match="max_query_limit"):
+        with pytest.raises(grapedb.Error, match="strict mode"):
             list(points.pairs(**options))
 
 

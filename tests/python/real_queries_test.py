@@ -66,14 +66,14 @@ def test_packed_codes_get_as_many_candidates_as_their_errors_need(data, quantiza
 
 @pytest.mark.parametrize("index", ["graph", "partitions"])
 def test_the_effort_follows_the_checks_of_real_searches(warnings, index):
-    """The queries have no part in the topics, which alone shape the index."""
+    """The queries have no part in the topics, which shape the index. That is too mild for one search to notice."""
     dice = np.random.default_rng(int(os.environ["GRAPE_SEED"]))
-    vectors, queries = dice.standard_normal((17_000, 64)), dice.standard_normal((200, 64))
-    vectors[:, :4] *= 30
-    queries[:, :4] = 0
+    vectors, queries = dice.standard_normal((17_000, 48)), dice.standard_normal((200, 48))
+    vectors[:, :3] *= 8
+    queries[:, :3] = 0
     vectors, queries = unit(vectors), unit(queries)
     with grapedb.open("db") as db:
-        points = db.create_collection("c", dim=64, recall=0.9, vector_index=index)
+        points = db.create_collection("c", dim=48, recall=0.9, vector_index=index)
         points.upsert(range(len(vectors)), vectors)
         db.optimize()
         assert "checked_recall" not in points.info()["grape"]["graphs"][""]

@@ -63,7 +63,7 @@ def each_level_allows_its_routes_only(folder):
         if rest == "/shards/c/snapshot":  # it makes one
             return 3
         if method == "GET" or (method == "POST" and re.match(
-                r"/changes|/facet|/points($|/(scroll|count|query|search|recommend|discover))", rest)):
+                r"/changes|/facet|/points($|/(scroll|count|pairs|query|search|recommend|discover))", rest)):
             return 1
         if rest in ("", "/cluster", "/rename", "/shards", "/shards/delete") or rest.endswith(
                 ("/snapshots/recover", "/snapshots/upload")):

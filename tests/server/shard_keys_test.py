@@ -183,7 +183,7 @@ def mistakes_are_named(folder):
         assert server.send("PUT", "/collections/c/shards", {"shard_key": "p", "initial_state": "Partial"}).result
         for method, path, body, status, text in [
                 ("PUT", "c/points", {"points": [point]}, 400, "Shard key not specified"),
-                ("POST", "plain/points/pairs", {"other": "c"}, 400, "not supported with shard keys"),
+                ("POST", "plain/points/pairs", {"other": "c"}, 501, "not supported with shard keys"),
                 ("PUT", "c/points", {"points": [point], "shard_key": "b"}, 400, "not found"),
                 ("PUT", "c/points", {"points": [{**point, "payload": {"_shard_key": "b"}}], "shard_key": "a"}, 400,
                  "reserved"),

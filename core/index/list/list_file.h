@@ -39,6 +39,9 @@ struct ReachCurve {
     static constexpr std::array<float, 5> recalls = {0.9F, 0.95F, 0.98F, 0.99F, 0.995F};
     std::array<float, recalls.size()> reaches{}, ranks{};
     float unit = 1;  // of reaches in a weighted rank
+    // A search scans at least this many times the partitions in which it found its results. These
+    // numbers are neither measured nor stored.
+    std::array<float, recalls.size()> patience = {1.8F, 2.4F, 3, 3.5F, 4};
 
     double weighted(double rank, double reach) const {
         return rank * (1 + reach / unit) * (1 + reach / unit);

@@ -280,8 +280,7 @@ Status search_partitions(const ListFile& index, const FlatQuery& query, const Fi
         if (!round.empty()) GRAPE_TRY(walk.scan_round(round));
         round_max = std::min(std::max(2 * round_max, kFirstRound), kRoundMax);
     }
-    constexpr double kTimes[] = {1.8, 2.4, 3, 3.5, 4, 1};
-    return walk.outlast(values, keys, kTimes[step]);
+    return walk.outlast(values, keys, step == steps ? 0 : curve.patience[step]);
 }
 
 // The oldest file is the largest, and gives the others a bound.

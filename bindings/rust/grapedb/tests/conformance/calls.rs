@@ -493,9 +493,7 @@ impl Calls {
                 } else {
                     call.page_size(1).into_iter().collect::<grapedb::Result<_>>()?
                 };
-                let column = |of: fn(&Pair) -> Value| found.iter().map(of).collect::<Vec<_>>();
-                json!({"a": column(|pair| id_json(&pair.a)), "b": column(|pair| id_json(&pair.b)),
-                       "scores": column(|pair| json!(pair.score))})
+                pairs_json(&found)
             }
             "search_matrix_pairs" => {
                 let call = call!(Collection::nearest_pairs(&on));
@@ -585,17 +583,6 @@ impl Calls {
 const TRANSACTION_ENDED: Failure = Failure::Prevented(
     "commit() and rollback() take the transaction, so that nothing can use it any more",
 );
-
-fn changes_json(changes: &Changes) -> Value {
-    let ids = |ids: &[PointId]| ids.iter().map(id_json).collect::<Value>();
-    let commit = |each: &Commit| {
-        json!({"version": each.version, "commit": each.commit, "upserted": ids(&each.upserted),
-               "deleted": ids(&each.deleted), "vector_deleted": each.vector_deleted,
-               "complete": each.complete})
-    };
-    let commits: Value = changes.commits.iter().map(commit).collect();
-    json!({"commits": commits, "position": changes.position})
-}
 
 fn selection(arguments: &Value) -> Converted<Selection<'static>> {
     match arguments.get("filter") {

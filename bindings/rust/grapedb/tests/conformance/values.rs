@@ -232,3 +232,20 @@ pub fn numbers_json(found: &Numbers) -> Value {
     json!({"count": found.count, "min": found.min, "max": found.max, "sum": found.sum,
            "buckets": found.buckets.iter().map(bucket).collect::<Vec<_>>()})
 }
+
+pub fn changes_json(changes: &Changes) -> Value {
+    let ids = |ids: &[PointId]| ids.iter().map(id_json).collect::<Value>();
+    let commit = |each: &Commit| {
+        json!({"version": each.version, "commit": each.commit, "upserted": ids(&each.upserted),
+               "deleted": ids(&each.deleted), "vector_deleted": each.vector_deleted,
+               "complete": each.complete})
+    };
+    let commits: Value = changes.commits.iter().map(commit).collect();
+    json!({"commits": commits, "position": changes.position})
+}
+
+pub fn pairs_json(pairs: &[Pair]) -> Value {
+    let column = |of: fn(&Pair) -> Value| pairs.iter().map(of).collect::<Value>();
+    json!({"a": column(|pair| id_json(&pair.a)), "b": column(|pair| id_json(&pair.b)),
+           "scores": column(|pair| json!(pair.score))})
+}

@@ -239,6 +239,10 @@ TEST(Partitions, stop_at_their_weighted_rank_unless_the_share_of_a_filter_is_unk
     curve.reaches.fill(1);
     curve.ranks.fill(1);
     world.index->set_curve(curve);
+    const double with_patience = world.recall();
+    curve.patience.fill(0);
+    world.index->set_curve(curve);
+    EXPECT_GT(with_patience, world.recall() + 0.05);
     Rows half([](uint32_t row) { return row % 2 == 1; });
     EXPECT_LT(world.recall(), 0.8);
     world.told_share = 1;
@@ -258,6 +262,7 @@ TEST(Partitions, with_the_dot_product_give_no_rank_to_those_that_lost_their_long
     const ReachCurve measured = world.index->curve();
     ReachCurve first_only = measured;
     first_only.ranks.fill(1);
+    first_only.patience.fill(0);
     const double usual = world.recall();
     EXPECT_GE(usual, 0.97);
     world.index->set_curve(first_only);

@@ -101,12 +101,7 @@ final class Conformance {
                 checkScroll(target, arguments, page);
             }
             if (target instanceof Collection && result instanceof PairPage page) {
-                arguments.put("page_size", 1L);
-                List<Object> all = new ArrayList<>();
-                ((Iterable<?>) call(target, "pairs", Arguments.options(arguments))).forEach(all::add);
-                if (!all.equals(page.pairs())) {
-                    throw new AssertionError("pairs() returned " + all + " instead of " + page);
-                }
+                checkPairs(target, arguments, page);
             }
             return result;
         }
@@ -165,6 +160,16 @@ final class Conformance {
                 .forEach(point -> ids.add(((Point) point).id()));
         if (!ids.equals(page.points().stream().map(Point::id).toList())) {
             throw new AssertionError("scroll() returned " + ids + " instead of " + page);
+        }
+    }
+
+    /** Checks that the iterator returns the same pairs from pages of one point. */
+    private static void checkPairs(Object collection, Map<String, Object> arguments, PairPage page) {
+        arguments.put("page_size", 1L);
+        List<Object> all = new ArrayList<>();
+        ((Iterable<?>) call(collection, "pairs", Arguments.options(arguments))).forEach(all::add);
+        if (!all.equals(page.pairs())) {
+            throw new AssertionError("pairs() returned " + all + " instead of " + page);
         }
     }
 
