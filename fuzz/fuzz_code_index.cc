@@ -1,12 +1,12 @@
-// Changes bytes of valid partitions and lists, below their checksums. Opening and
+// Changes bytes of valid files of cells, below their checksums. Opening and
 // searching may fail, but must not crash. The first byte chooses the file, and each three further
 // ones give a place and its new value.
 #include <numeric>
 
-#include "core/index/list/list_builder.h"
-#include "core/index/list/list_search.h"
-#include "core/index/list/partition_search.h"
-#include "core/index/list/token_search.h"
+#include "core/index/cells/cell_builder.h"
+#include "core/index/cells/selection.h"
+#include "core/index/cells/token_search.h"
+#include "core/index/cells/walk.h"
 #include "fuzz/target.h"
 #include "storage/blobs/blob_store.h"
 
@@ -44,11 +44,11 @@ class Files {
         std::vector<uint32_t> rows(kRows);
         std::iota(rows.begin(), rows.end(), 0u);
         keep(write([&](storage::BlobWriter& out) {
-            list::ListBuilder builder(kShape, list::Layout::packed, find(0), {16u << 20});
-            list::ListWriter writer = builder.writer(out);
+            cells::CellBuilder builder(kShape, false, find(0), {16u << 20});
+            cells::CellWriter writer = builder.writer(out);
             fuzz_check(builder.add_tenant(writer, std::span(rows).first(300), 64).ok() &&
                        builder.add_tenant(writer, std::span(rows).subspan(300), 64).ok() &&
-                       writer.finish(1, {.version = 1}).ok());
+                       writer.finish(1, {.field = 0, .version = 1}).ok());
         }));
     }
     static base::Bytes bytes_of(const float* values, size_t count) {
@@ -61,15 +61,15 @@ class Files {
         fill(*out);
         return *blobs->open(*out->finish(), storage::BlobKind::graph, storage::Placement::pinned);
     }
-    list::FindPlace find(size_t kind) const {
-        return [data = segments_[kind].data.get()](const list::Estimate& entry) {
-            return entry.item < kRows ? list::Place{data, entry.item, entry.item} : list::Place();
+    cells::FindPlace find(size_t kind) const {
+        return [data = segments_[kind].data.get()](const cells::Estimate& entry) {
+            return entry.item < kRows ? cells::Place{data, entry.item, entry.item} : cells::Place();
         };
     }
 
     std::span<const SegmentView> dense() const { return {segments_.data(), 1}; }
 
-    std::vector<std::string> contents;  // of dense vectors, multi-vectors and lists
+    std::vector<std::string> contents;  // of dense vectors, multi-vectors and tenants
 
   private:
     // Of the last segment.
@@ -77,15 +77,16 @@ class Files {
         const size_t kind = segments_.size() - 1;
         field::RowBitset all(kRows);
         all.set_all();
-        std::vector<list::Place> places;
+        std::vector<cells::Place> places;
         for (uint32_t row = 0; row < kRows; ++row)
             places.push_back({segments_[kind].data.get(), row, row});
-        list::ListBuilder builder(kShape, list::Layout::blocks, find(kind), {16u << 20});
-        list::ListWriter writer = builder.writer(out);
-        const list::ListFacts facts{
-            .version = 1, .layout = list::Layout::blocks, .multi_vectors = kind == 0 ? 0 : kRows};
-        fuzz_check(builder.write(writer, *builder.cluster(all, kind + 1), places).ok() &&
-                   writer.finish(1, facts, all).ok());
+        cells::CellBuilder builder(kShape, kind != 0, find(kind), {16u << 20});
+        cells::CellWriter writer = builder.writer(out);
+        const cells::CellPlan plan = *builder.plan(
+            all, kind + 1, kind == 0 ? cells::CellUse::walks_with_copies : cells::CellUse::walks);
+        const cells::CellFacts facts{
+            .version = 1, .entries = plan.entries, .multi_vectors = kind == 0 ? 0 : kRows};
+        fuzz_check(builder.write(writer, plan, places).ok() && writer.finish(1, facts, all).ok());
     }
     void keep(const std::shared_ptr<storage::Blob>& blob) {
         contents.emplace_back(base::as_text(blob->read(0, blob->content_bytes())->bytes()));
@@ -98,25 +99,29 @@ class Files {
 base::Status search(const Files& files, std::shared_ptr<storage::Blob> blob, TopK& top) {
     constexpr float kQuery[2 * kDim] = {1, 200, 30, 400, 900, 5, 60, 7};
     AllRows all;
-    GRAPE_ASSIGN(const auto index, list::ListFile::open(std::move(blob), 1, kShape));
+    GRAPE_ASSIGN(const auto index, cells::CellFile::open(std::move(blob), 1, kShape));
     static_cast<void>(index->verify());
-    if (index->is_packed()) {
-        GRAPE_ASSIGN(const list::ListSet lists, list::ListSet::of({{index}}, files.dense(), kRows));
-        if (lists.empty()) return {};
-        field::RowBitset rows(kRows);
-        rows.set_all();
-        TopK other = top.like(10);
-        GRAPE_TRY(list::ListSearch(lists, rows, kRows)
-                      .run({kQuery, &other, &all}, files.find(0), 0.99F, 10));
-        return list::ListSearch(lists, rows.list(kRows))
-            .run({kQuery, &top, &all}, files.find(0), 0.99F, 10);
+    static_cast<void>(index->read_centres());
+    if (index->is_multi()) {
+        return search_tokens(std::array<const cells::CellFile*, 1>{index.get()},
+                             {Files::bytes_of(kQuery, std::size(kQuery)), &top, 10}, files.find(1),
+                             1)
+            .status();
     }
-    static_cast<void>(index->read_all_centres());
-    if (!index->is_multi())
-        return search_partitions(*index, {kQuery, &top, &all}, files.find(0), 1, 10);
-    return search_tokens(std::array<const list::ListFile*, 1>{index.get()},
-                         {Files::bytes_of(kQuery, std::size(kQuery)), &top, 10}, files.find(1), 1)
-        .status();
+    std::vector<SegmentView> segments(files.dense().begin(), files.dense().end());
+    GRAPE_ASSIGN(const cells::CellSet set, cells::CellSet::of({{index}}, segments, kRows));
+    field::RowBitset rows(kRows);
+    rows.set_all();
+    if (!set.empty()) {
+        TopK other = top.like(10);
+        GRAPE_TRY(cells::Selection(
+                      set, std::make_shared<field::RowBitset>(set.homes_of(rows.list(kRows))))
+                      .run({kQuery, &other, &all}, files.find(0), 0.99F, 10));
+    }
+    TopK other = top.like(10);
+    GRAPE_TRY(walk(*index, {kQuery, &other, &all}, files.find(0), {.results = 10, .passing = &rows})
+                  .status());
+    return walk(*index, {kQuery, &top, &all}, files.find(0), {.recall = 1, .results = 10}).status();
 }
 
 void try_input(const uint8_t* data, size_t size) {
@@ -133,7 +138,7 @@ void try_input(const uint8_t* data, size_t size) {
         fuzz_check(out.append(base::as_bytes(content)).ok());
     };
     const base::Status searched = search(files, Files::write(fill), top);
-    // A changed version can be that of an older layout.
+    // A changed magic can be that of an earlier version.
     fuzz_check(searched.ok() || searched.code() == base::Code::corrupt ||
                searched.code() == base::Code::unsupported);
     if (size < 4) fuzz_check(searched.ok() && top.size() == 10);

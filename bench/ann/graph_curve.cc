@@ -17,11 +17,11 @@
 #include <vector>
 
 #include "bench/dataset.h"
+#include "core/index/cells/unindexed_search.h"
 #include "core/index/flat_search.h"
 #include "core/index/graph/connect.h"
 #include "core/index/graph/graph_builder.h"
 #include "core/index/graph/graph_search.h"
-#include "core/index/list/unindexed_search.h"
 #include "core/index/recall/format_choice.h"
 #include "core/index/vector_memory_segment.h"
 #include "core/vector/convert.h"
@@ -227,7 +227,7 @@ void search_unindexed(const Work& work, const std::shared_ptr<index::graph::Grap
     }
     const index::SegmentView view{memory, rows, {}};
     const index::FlatShape shape{work.shape.datatype, work.shape.distance, work.shape.dim};
-    index::list::UnindexedVectors unindexed(shape);
+    index::cells::UnindexedVectors unindexed(shape);
     const double start = cpu_seconds();
     if (!unindexed.encode({&view, 1}).ok()) std::exit(1);
     const double encoded = cpu_seconds() - start;

@@ -12,14 +12,14 @@ list_sources = files(
   'field/packed/packed_block.cc',
   'flat_search.cc', 'max_sim.cc', 'screen.cc', 'stop_token.cc', 'top_k.cc', 'vector_file.cc',
   'vector_memory_segment.cc',
-  'vector_segment.cc', 'workers.cc', 'list/candidates.cc', 'list/centres.cc', 'list/code_list.cc',
-  'list/list_builder.cc', 'list/list_file.cc', 'list/list_scanner.cc', 'list/list_search.cc', 'list/list_set.cc',
-  'list/partition_measure.cc', 'list/partition_search.cc', 'list/token_measure.cc', 'list/token_search.cc',
-  'list/unindexed_search.cc',
+  'vector_segment.cc', 'workers.cc', 'cells/assigner.cc', 'cells/candidates.cc', 'cells/cell_builder.cc',
+  'cells/cell_file.cc', 'cells/cell_order.cc', 'cells/cell_set.cc', 'cells/centres.cc', 'cells/code_list.cc',
+  'cells/scanner.cc', 'cells/selection.cc', 'cells/space.cc', 'cells/token_measure.cc', 'cells/token_search.cc',
+  'cells/unindexed_search.cc', 'cells/walk.cc', 'cells/walk_curve.cc', 'cells/walk_measure.cc',
 )
 dense_sources = files(
   'upkeep/graph_build.cc', 'upkeep/graph_choice.cc', 'upkeep/graph_draft.cc', 'upkeep/graph_vectors.cc',
-  'upkeep/index_marks.cc', 'upkeep/list_build.cc', 'upkeep/partition_build.cc', 'upkeep/upkeep.cc',
+  'upkeep/index_marks.cc', 'upkeep/partition_build.cc', 'upkeep/tenant_build.cc', 'upkeep/upkeep.cc',
   'dense/indexed_vectors.cc', 'dense/load_indexes.cc', 'dense/multi_search.cc', 'dense/parts.cc', 'dense/planner.cc',
   'dense/search.cc', 'dense/verify_indexes.cc',
 )

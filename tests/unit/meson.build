@@ -10,7 +10,7 @@ unit_tests = {
     'core/payload/payload_values_test.cc', 'core/payload/point_id_test.cc', 'core/vector/convert_test.cc',
     'core/vector/distance_test.cc', 'core/vector/packed_test.cc', 'core/vector/sparse_test.cc',
     'core/vector/codes/code_distance_test.cc', 'core/vector/codes/code_encode_test.cc',
-    'core/vector/codes/neighbours_test.cc', 'core/vector/codes/packing_test.cc',
+    'core/vector/codes/entries_test.cc', 'core/vector/codes/neighbours_test.cc', 'core/vector/codes/packing_test.cc',
     'core/vector/codes/search_kernels_test.cc',
   )},
   'index': {'sources': files(
@@ -22,8 +22,8 @@ unit_tests = {
     'core/index/graph/graph_code_test.cc', 'core/index/graph/graph_data_test.cc',
     'core/index/graph/graph_search_test.cc', 'core/index/graph/graph_segment_test.cc',
     'core/index/graph/neighbour_codes_test.cc', 'core/index/graph/packed_graph_test.cc',
-    'core/index/list/list_test.cc', 'core/index/list/partition_test.cc',
-    'core/index/list/unindexed_search_test.cc', 'core/index/sparse/segment_indexes_test.cc',
+    'core/index/cells/scanner_test.cc', 'core/index/cells/selection_test.cc', 'core/index/cells/walk_test.cc',
+    'core/index/cells/unindexed_search_test.cc', 'core/index/sparse/segment_indexes_test.cc',
     'core/index/sparse/sparse_index_test.cc', 'core/index/sparse/sparse_memory_index_test.cc',
     'core/index/sparse/sparse_model_test.cc',
   )},
@@ -131,7 +131,7 @@ endif
 
 # These cases take several seconds each, and belong to the second tier.
 long_cases = {
-  'index': ['PackedGraph.finds_most_*', 'GraphData.*', 'Lists.reach_their_*', 'FastLayout.every_format_*',
+  'index': ['PackedGraph.finds_most_*', 'GraphData.*', 'Selection.reaches_its_*', 'FastLayout.every_format_*',
     'FastLayout.skips_far_*', 'Partitions.reach_their_recall_on_badly_*', 'GraphSearch.one_long_vector_*'],
   'engine': ['ChangeFeed.equals_a_model', 'Memory.a_commit_larger_*', 'FieldIndex.is_made_dropped_*', 'ReplicaKeys.*'],
   'maintenance': ['RowReuse.wraps_around', 'CutFiles.*', 'Tenants.searches_stay_right_*', 'Drafts.a_tenant_index_*',

@@ -434,7 +434,7 @@ void announce_files(const storage::BlobStore& blobs, const ShardInputs& inputs) 
         if (kind == storage::IndexKind::vectors) front = rows_bytes;
         if (kind == storage::IndexKind::payloads) front = storage::payloads::kDictionaryBytesMax;
         if (kind == storage::IndexKind::graph) back += length / 1024;  // its directory
-        // There are about 4 sqrt(n) centres, and each takes less than three entries.
+        // The centres and their directory take less than the entries of 12 sqrt(n) rows.
         if (kind == storage::IndexKind::graph && record.role == storage::IndexRole::partitions)
             back += length / std::max(static_cast<uint64_t>(std::sqrt(record.count)) / 12, kShare);
         blobs.announce(record.blob, record.offset, std::min(front, length),

@@ -6,8 +6,8 @@
 
 #include <cmath>
 
+#include "core/index/cells/code_list.h"
 #include "core/index/graph/graph_segment.h"
-#include "core/index/list/code_list.h"
 
 namespace grape::index::dense {
 
@@ -17,14 +17,16 @@ struct Costs {
 
     // A read of the system's cache, with its checksum.
     static constexpr double read = 6000;
-    // One row that a filter has to list first; one whose entry in the lists is looked up; and one
+    // One row that a filter has to list first; one whose home in the cells is looked up; and one
     // entry whose row is tested.
-    static constexpr double completed_row = 1, looked_up_row = 14, tested_entry = 3.5;
+    static constexpr double completed_row = 1, looked_up_row = 8, tested_entry = 5.5;
     // Finding the node of a row in the graph.
     static constexpr double found_node = 70;
-    // A search asks the cache for the entries of its rows if finding them costs more than this for
-    // each entry of the lists.
-    static constexpr double cached_entry = 0.4;
+    // A search asks the cache for the homes of its rows if finding them costs more than this for
+    // each home of the cells.
+    static constexpr double cached_home = 0.25;
+    // A selection makes and reads a bit for each home.
+    static constexpr double passed_home = 0.16;
 
     double bytes() const {
         return static_cast<double>(vector::row_bytes(shape.datatype, shape.dim));
@@ -33,7 +35,7 @@ struct Costs {
     double row() const { return is_cold ? read : 120 + bytes() / 6; }
     double scanned() const { return is_cold ? read / 8 : 14 + bytes() / 8; }
     // One code in a scan of partitions or of unindexed vectors.
-    double scanned_code() const { return code_bytes() * (is_cold ? 0.42 : 0.125); }
+    double scanned_code() const { return code_bytes() * (is_cold ? 0.42 : 0.18); }
 
     // One code of a graph in memory, for a known row.
     static double graph_code(const graph::GraphSegment& graph) {
@@ -49,20 +51,29 @@ struct Costs {
         return graph_code(graph) * (graph.uses_neighbour_codes() ? 12 : 4);
     }
 
-    // A search of lists for `rows` whose entries are selected. They lie in these cells and groups,
-    // and it compares a part of them. The codes leave some rows in doubt for each result.
-    double lists(double results, double rows, double compared, double cells, double groups) const {
-        constexpr double kStart = 9000, kCell = 90, kDoubtsPerResult = 4;
-        const double group = is_cold ? read : 550 + 2.7 * shape.dim;
-        const double read_cells = is_cold ? read * cells * compared / std::max(rows, 1.0) : 0;
-        return kStart + compared * (18 + code_bytes() / 2.3) + cells * kCell + read_cells +
-               groups * group + std::min(kDoubtsPerResult * results, rows / 8) * row();
+    // A walk through cells of `size` entries, of which a `share` passes the filter.
+    double walk(double results, double entries, double size, double share) const {
+        const double entry = share < 1 ? tested_entry + share * picked_code() : scanned_code();
+        return start + entries * entry + entries / size * cell() +
+               doubts_per_result * results * row();
+    }
+    // A selection of `rows` whose homes are known. They lie in these cells, and it compares a part
+    // of them.
+    double selection(double results, double rows, double compared, double cells) const {
+        const double visit = is_cold ? read : 60;
+        return start + compared * picked_code() + cells * 40 +
+               visit * cells * compared / std::max(rows, 1.0) +
+               std::min(doubts_per_result * results, rows / 8) * row();
     }
 
   private:
+    // The codes leave some rows in doubt for each result.
+    static constexpr double start = 9000, doubts_per_result = 4;
+
+    double cell() const { return is_cold ? read : 700 + shape.dim; }
+    double picked_code() const { return 14 + code_bytes() / 2.8; }
     double code_bytes() const {
-        return 8 + static_cast<double>(
-                       list::ListLayout{shape.dim, list::Space::bits_for(shape.dim)}.code_bytes());
+        return 4 + static_cast<double>(cells::ListLayout::of_vectors(shape.dim).entry_bytes());
     }
 };
 

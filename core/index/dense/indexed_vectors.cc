@@ -1,25 +1,26 @@
 #include "core/index/dense/indexed_vectors.h"
 
+#include "core/index/cells/token_search.h"
+#include "core/index/cells/walk.h"
 #include "core/index/dense/parts.h"
-#include "core/index/list/partition_search.h"
-#include "core/index/list/token_search.h"
 
 namespace grape::index::dense {
 namespace {
 
-Description describe_partitions(const list::ListSet& partitions, float target) {
-    const list::ListFile& index = *partitions.parts().front().file;
+Description describe_partitions(const cells::CellSet& partitions, float target) {
+    const cells::CellFile& index = *partitions.parts().front().file;
     uint64_t bytes = 0;
-    for (const list::ListSet::Part& part : partitions.parts())
+    for (const cells::CellSet::Part& part : partitions.parts())
         bytes += part.file->blob().identity().size_bytes;
-    if (target == 0) target = list::kDefaultRecall;
-    const list::TokenEffort effort = effort_for(index, target);
+    if (target == 0)
+        target = index.is_multi() ? cells::kDefaultRecallOfMulti : cells::kDefaultRecall;
+    const cells::TokenEffort effort = effort_for(index, target);
     const bool scans = index.is_multi() ? effort.effort == 0 : target >= 1;
     return {.layout = "partitions",
             .codes = "quantized",
             .method = scans ? "scan" : "partitions",
             .file_bytes = bytes,
-            .recall = index.is_multi() ? effort.recall : list::measured_recall(target)};
+            .recall = index.is_multi() ? effort.recall : cells::measured_recall(target)};
 }
 
 Description describe_graph(const graph::GraphSegment& graph, float target) {
@@ -106,7 +107,8 @@ void IndexedVectors::insert(size_t place, SegmentView file) {
 void IndexedVectors::mark_deleted(SegmentView& segment, uint32_t position, uint64_t writer) {
     if (!segment.mark_deleted(position, writer) || own_.parts == nullptr) return;
     Parts& now = *own_.parts;
-    if (!now.lists.mark_deleted(segment, position, writer).ok()) now.lists = {};
+    if (!now.tenants.mark_deleted(segment, position, writer).ok()) now.tenants = {};
+    if (!now.partitions.mark_deleted(segment, position, writer).ok()) drop_partitions();
     if (!segment.indexed.test(position)) return;
     uint32_t row = 0;
     const bool read = segment.data->rows(position, std::span(&row, 1)).ok();
@@ -152,22 +154,22 @@ void IndexedVectors::drop_indexes() {
 
 std::vector<IndexFile> IndexedVectors::files() const {
     std::vector<IndexFile> out;
-    const auto add = [&out](const list::ListSet::Part& part, bool has_traces) {
-        const list::ListFile& file = *part.file;
+    const auto add = [&out](const cells::CellSet::Part& part, bool has_traces) {
+        const cells::CellFile& file = *part.file;
         out.push_back({&file.blob(),
                        {.blob = file.blob().identity(),
                         .segment_id = part.id,
                         .count = file.rows(),
                         .checkpoint = file.facts().version,
-                        .recall = file.is_packed() ? "" : file.curve().encode(),
-                        .role = file.is_packed() ? storage::IndexRole::lists
-                                                 : storage::IndexRole::partitions},
+                        .recall = file.is_by_tenant() ? "" : file.curve().encode(),
+                        .role = file.is_by_tenant() ? storage::IndexRole::lists
+                                                    : storage::IndexRole::partitions},
                        has_traces,
                        [&file] { return file.verify_file(); }});
     };
-    for (const list::ListSet::Part& part : parts().partitions.parts())
+    for (const cells::CellSet::Part& part : parts().partitions.parts())
         add(part, count_outdated(*this) != 0 || part.file->has_traces());
-    for (const list::ListSet::Part& part : parts().lists.parts())
+    for (const cells::CellSet::Part& part : parts().tenants.parts())
         add(part, part.listed != part.file->rows());
     if (const std::optional<GraphState>& own = parts().graph) {
         const graph::GraphSegment& graph = *own->segment;
@@ -205,7 +207,7 @@ std::optional<Description> IndexedVectors::describe(float recall) const {
 size_t IndexedVectors::index_heap_bytes() const {
     const Parts& now = parts();
     return (now.graph ? now.graph->scratch->heap_bytes() : 0) + now.partitions.heap_bytes() +
-           now.lists.heap_bytes() + (now.codes != nullptr ? now.codes->heap_bytes() : 0);
+           now.tenants.heap_bytes() + (now.codes != nullptr ? now.codes->heap_bytes() : 0);
 }
 
 }  // namespace grape::index::dense

@@ -13,9 +13,9 @@ struct IndexLoad {
     IndexedVectors& vectors;
 
     Status load_graph(const SegmentRecord& record) const;
-    base::Result<std::vector<list::ListSet::Part>> open_lists(IndexRole role) const;
+    base::Result<std::vector<cells::CellSet::Part>> open_cells(IndexRole role) const;
     Status load_partitions() const;
-    Status load_lists() const;
+    Status load_tenants() const;
     bool succeeds(std::string_view what, const Status& loaded) const {
         if (!loaded.ok()) {
             stored.warn(base::cat(what, " of vector '", settings.name, "': ", loaded.to_string(),
@@ -39,24 +39,24 @@ Status IndexLoad::load_graph(const SegmentRecord& record) const {
 }
 
 // The order of the ids is that of the files' ages.
-base::Result<std::vector<list::ListSet::Part>> IndexLoad::open_lists(IndexRole role) const {
-    std::vector<list::ListSet::Part> out;
+base::Result<std::vector<cells::CellSet::Part>> IndexLoad::open_cells(IndexRole role) const {
+    std::vector<cells::CellSet::Part> out;
     for (const SegmentRecord& record : stored.records) {
         if (record.role != role) continue;
         if (settings.kind == vector::VectorKind::sparse)
-            return Status::make_corrupt("sparse vectors have no lists");
+            return Status::make_corrupt("sparse vectors have no cells");
         GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob, stored.open(record.blob));
-        const auto opened = list::ListFile::open(std::move(blob), settings.id, settings.shape);
+        const auto opened = cells::CellFile::open(std::move(blob), settings.id, settings.shape);
         if (opened.status().code() == base::Code::unsupported) {
             vectors.parts().has_old_records = true;
             continue;
         }
         GRAPE_TRY(opened.status());
-        list::ListFile& file = **opened;
-        const auto curve = list::ReachCurve::decode(record.recall);
+        cells::CellFile& file = **opened;
+        const auto curve = cells::WalkCurve::decode(record.recall);
         if (file.facts().version != record.checkpoint || record.checkpoint > stored.version ||
-            file.is_packed() != (role == IndexRole::lists) ||
-            file.is_packed() == curve.has_value() || file.is_multi() == settings.is_dense())
+            file.is_by_tenant() != (role == IndexRole::lists) ||
+            file.is_by_tenant() == curve.has_value() || file.is_multi() == settings.is_dense())
             return file.damaged("they do not match their record");
         if (curve) file.set_curve(*curve);
         out.push_back({*opened, record.segment_id});
@@ -65,18 +65,18 @@ base::Result<std::vector<list::ListSet::Part>> IndexLoad::open_lists(IndexRole r
 }
 
 Status IndexLoad::load_partitions() const {
-    GRAPE_ASSIGN(std::vector<list::ListSet::Part> files, open_lists(IndexRole::partitions));
-    list::ListSet& set = vectors.parts().partitions;
+    GRAPE_ASSIGN(std::vector<cells::CellSet::Part> files, open_cells(IndexRole::partitions));
+    cells::CellSet& set = vectors.parts().partitions;
     GRAPE_ASSIGN(
-        set, list::ListSet::mark(std::move(files), vectors.all, stored.rows_high, stored.newest));
+        set, cells::CellSet::of(std::move(files), vectors.all, stored.rows_high, stored.newest));
     if (count_partitioned(vectors) <= set.rows()) return {};
     return set.parts().back().file->damaged("they do not match the vectors");
 }
 
-Status IndexLoad::load_lists() const {
-    GRAPE_ASSIGN(std::vector<list::ListSet::Part> files, open_lists(IndexRole::lists));
-    GRAPE_ASSIGN(vectors.parts().lists,
-                 list::ListSet::of(std::move(files), vectors.all, stored.rows_high));
+Status IndexLoad::load_tenants() const {
+    GRAPE_ASSIGN(std::vector<cells::CellSet::Part> files, open_cells(IndexRole::lists));
+    GRAPE_ASSIGN(vectors.parts().tenants,
+                 cells::CellSet::of(std::move(files), vectors.all, stored.rows_high));
     return {};
 }
 
@@ -98,10 +98,10 @@ void IndexedVectors::load(const Settings& settings, const StoredIndexes& stored)
     }
     // Their marks depend on those of the graph.
     if (!load.succeeds("the partitions", load.load_partitions())) drop_partitions();
-    load.succeeds("the lists", load.load_lists());
+    load.succeeds("the cells of tenants", load.load_tenants());
     if (settings.is_dense() && has_index())
         parts().codes =
-            std::make_shared<list::UnindexedVectors>(settings.shape, stored.code_memory);
+            std::make_shared<cells::UnindexedVectors>(settings.shape, stored.code_memory);
 }
 
 }  // namespace grape::index::dense

@@ -1,7 +1,7 @@
-// Searches multi-vectors with their partitions (list/token_search.h). Those that the
+// Searches multi-vectors with their partitions (cells/token_search.h). Those that the
 // partitions lack get exact scores.
+#include "core/index/cells/token_search.h"
 #include "core/index/dense/planner.h"
-#include "core/index/list/token_search.h"
 #include "core/index/max_sim.h"
 
 namespace grape::index::dense {
@@ -9,11 +9,11 @@ namespace {
 
 using base::Status;
 
-list::TokenEffort effort_of(const Source& source, const Query& query) {
+cells::TokenEffort effort_of(const Source& source, const Query& query) {
     // A search scores several times as many rows as it returns, and scans more partitions for a
     // narrow filter.
     constexpr uint64_t kRowsPerResult = 24, kRowsPerMatch = 128;
-    const list::ListSet& partitions = source.vectors.parts().partitions;
+    const cells::CellSet& partitions = source.vectors.parts().partitions;
     if (partitions.empty() || partitions.is_damaged() || query.effort.exact) return {};
     const uint64_t rows = partitions.rows();
     const uint64_t matching =
@@ -23,7 +23,7 @@ list::TokenEffort effort_of(const Source& source, const Query& query) {
         return {};
     }
     return effort_for(*partitions.parts().front().file,
-                      recall_of(source, query.effort, list::kDefaultRecall));
+                      recall_of(source, query.effort, cells::kDefaultRecallOfMulti));
 }
 
 Status score_uncovered(const Source& source, const Query& query, TopK& top) {
@@ -49,7 +49,7 @@ Status score_uncovered(const Source& source, const Query& query, TopK& top) {
 }  // namespace
 
 Way way_of_multi(const Source& source, const Query& query) {
-    const list::TokenEffort effort = effort_of(source, query);
+    const cells::TokenEffort effort = effort_of(source, query);
     return effort.effort != 0 ? Way{"partitions", false, effort.recall} : Way{"scan"};
 }
 
@@ -57,11 +57,11 @@ base::Result<bool> search_multi(Source& source, const Query& query, TopK& top) {
     if (!query.effort.exact) note_search(source);
     const uint32_t effort = effort_of(source, query).effort;
     if (effort == 0) return false;
-    const list::ListSet& partitions = source.vectors.parts().partitions;
-    std::vector<const list::ListFile*> files;
-    for (const list::ListSet::Part& part : partitions.parts()) files.push_back(part.file.get());
+    const cells::CellSet& partitions = source.vectors.parts().partitions;
+    std::vector<const cells::CellFile*> files;
+    for (const cells::CellSet::Part& part : partitions.parts()) files.push_back(part.file.get());
     TopK found = top;
-    const base::Result<bool> is_complete = list::search_tokens(
+    const base::Result<bool> is_complete = cells::search_tokens(
         files, {query.vector, &found, query.limit, query.filter, source.rows.stop()},
         places_in(source, true), effort);
     if (!is_complete.ok() && !partitions.is_damaged()) return is_complete.status();

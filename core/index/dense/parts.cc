@@ -32,7 +32,8 @@ struct NodeOfRow {
 }  // namespace
 
 bool Parts::is_damaged() const {
-    return (graph && graph->segment->is_damaged()) || partitions.is_damaged() || lists.is_damaged();
+    return (graph && graph->segment->is_damaged()) || partitions.is_damaged() ||
+           tenants.is_damaged();
 }
 
 uint64_t count_unindexed(const IndexedVectors& vectors) {
@@ -47,9 +48,14 @@ uint64_t count_partitioned(const IndexedVectors& vectors) {
     return count;
 }
 
+uint64_t count_only_in_graph(const IndexedVectors& vectors) {
+    const uint64_t indexed = vectors.indexed();
+    return indexed - std::min(indexed, vectors.parts().partitions.current(vectors.all));
+}
+
 uint64_t count_outdated(const IndexedVectors& vectors) {
-    const uint64_t entries = vectors.parts().partitions.rows();
-    return entries - std::min(entries, count_partitioned(vectors));
+    const cells::CellSet& partitions = vectors.parts().partitions;
+    return partitions.rows() - std::min(partitions.rows(), partitions.current(vectors.all));
 }
 
 Status mark_indexed(GraphState& graph, std::vector<SegmentView>& segments, uint32_t rows_high) {

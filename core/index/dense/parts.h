@@ -8,10 +8,10 @@
 #pragma once
 
 #include "core/base/radix.h"
+#include "core/index/cells/cell_set.h"
+#include "core/index/cells/unindexed_search.h"
 #include "core/index/dense/indexed_vectors.h"
 #include "core/index/graph/graph_search.h"
-#include "core/index/list/list_set.h"
-#include "core/index/list/unindexed_search.h"
 
 namespace grape::index::dense {
 
@@ -27,14 +27,14 @@ struct GraphState {
 
 struct Parts {
     std::optional<GraphState> graph;
-    list::ListSet partitions;      // of the vectors that the graph lacks
-    list::ListSet lists;           // packed, for filters and tenants
+    cells::CellSet partitions;  // searches without a filter take only those that the graph lacks
+    cells::CellSet tenants;
     bool has_old_records = false;  // the store has an index in a format that is not read any more
     // The record of an unfinished graph, or of unfinished partitions that will replace the graph.
     // The next build continues from it. May be null.
     std::shared_ptr<const storage::SegmentRecord> draft;
     // The codes of the other dense vectors; null without a graph and partitions.
-    std::shared_ptr<list::UnindexedVectors> codes;
+    std::shared_ptr<cells::UnindexedVectors> codes;
 
     bool is_damaged() const;
 };
@@ -43,10 +43,11 @@ inline graph::GraphShape graph_shape(const Settings& settings) {
     return {settings.id, settings.shape.datatype, settings.shape.distance, settings.shape.dim};
 }
 
-// The numbers of the current vectors that the graph lacks, of those in the partitions, and of the
-// entries in the partitions whose vectors are gone or in the graph.
+// The numbers of the current vectors that the graph lacks, of those among them that are in the
+// partitions, of those that only the graph has, and of the rows of the partitions that are gone.
 uint64_t count_unindexed(const IndexedVectors& vectors);
 uint64_t count_partitioned(const IndexedVectors& vectors);
+uint64_t count_only_in_graph(const IndexedVectors& vectors);
 uint64_t count_outdated(const IndexedVectors& vectors);
 
 // Marks the positions of `segments` that the graph contains, and marks all other nodes as deleted.

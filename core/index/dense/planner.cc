@@ -21,7 +21,7 @@ Costs costs_of(const Indexes& indexes, const FlatShape& shape) {
     const storage::Blob* const blob =
         indexes.graph != nullptr        ? &indexes.graph->blob()
         : indexes.partitions != nullptr ? &indexes.partitions->parts()[0].file->blob()
-        : indexes.lists != nullptr      ? &indexes.lists->parts()[0].file->blob()
+        : indexes.tenants != nullptr    ? &indexes.tenants->parts()[0].file->blob()
                                         : nullptr;
     return {shape, blob != nullptr && blob->placement() == storage::Placement::cold};
 }
@@ -39,13 +39,13 @@ bool has_coarse_codes(const graph::GraphSegment& graph) {
 
 float recall_of(const Source& source, const Effort& effort, float otherwise) {
     if (effort.ef != 0)
-        return std::max(1 - 1.28F / static_cast<float>(effort.ef), list::ReachCurve::recalls[0]);
+        return std::max(1 - 1.28F / static_cast<float>(effort.ef), cells::WalkCurve::recalls[0]);
     return effort.recall != 0 ? effort.recall : source.recall != 0 ? source.recall : otherwise;
 }
 
-list::FindPlace places_in(const Source& source, bool is_partitioned) {
-    return [&source, is_partitioned](const list::Estimate& entry) {
-        list::Place place{.row = entry.item};
+cells::FindPlace places_in(const Source& source, bool is_partitioned) {
+    return [&source, is_partitioned](const cells::Estimate& entry) {
+        cells::Place place{.row = entry.item};
         const SegmentView* const segment =
             source.rows.locate(source.number, place.row, &place.position);
         if (segment != nullptr && (!is_partitioned || segment->partitioned.test(place.position)))
@@ -64,7 +64,7 @@ Indexes::Indexes(const Source& source)
         deleted_nodes = &parts.graph->deleted;
     }
     if (!parts.partitions.empty()) partitions = &parts.partitions;
-    if (!parts.lists.empty()) lists = &parts.lists;
+    if (!parts.tenants.empty()) tenants = &parts.tenants;
 }
 
 Wish::Wish(const Source& source, const Query& query)
@@ -72,8 +72,7 @@ Wish::Wish(const Source& source, const Query& query)
       filter(query.filter),
       ef(query.effort.ef),
       recall(query.effort.recall != 0 ? query.effort.recall : source.recall),
-      reach_recall(recall_of(source, query.effort, list::kDefaultRecall)),
-      list_recall(recall_of(source, query.effort, graph::RecallCurve::default_target)),
+      cell_recall(recall_of(source, query.effort, cells::kDefaultRecall)),
       codes(query.effort.codes) {
     // With cosine, all scores of a zero query are 0, so the ids decide. Only a scan finds these.
     const FlatShape& shape = source.shape;
@@ -89,31 +88,37 @@ Planner::Planner(const Source& source, const Query& query)
 Method Planner::way() const {
     if (wish_.filter == nullptr && tried_ == 0 && uses_graph()) return Method::graph;
     const Method best = cheapest(Method::scan).second;
-    if (best != Method::lists || lists_) return best;
-    // The true cost of lists is known once their rows are selected.
+    if ((best != Method::lists && best != Method::tenants) || selection_of(best)) return best;
+    // The true cost of a selection is known once its rows are selected.
     const PlannedFilter& filter = *wish_.filter;
-    const auto [looking_up, testing] = costs_of_selecting();
-    std::shared_ptr<const field::RowBitset> entries;
-    if (filter.cache() != nullptr && !takes_all_listed() &&
-        std::min(looking_up, testing) > Costs::cached_entry * indexes_.lists->entries_end())
-        entries = indexes_.lists->cached_entries(filter.possible(), *filter.cache());
-    if (entries != nullptr || testing < looking_up) {
-        const field::RowBitset& rows = filter.possible();
-        lists_.emplace(*indexes_.lists, rows, filter.count_max(), std::move(entries));
-    } else {
-        lists_.emplace(*indexes_.lists, possible_rows(true), takes_all_listed());
-    }
+    const cells::CellSet& set = *set_of(best);
+    std::shared_ptr<const field::RowBitset> homes;
+    if (filter.cache() != nullptr && static_cast<double>(matching()) * Costs::looked_up_row >
+                                         Costs::cached_home * set.homes_end())
+        homes = set.cached_homes(filter.possible(), *filter.cache());
+    if (homes == nullptr)
+        homes = std::make_shared<field::RowBitset>(set.homes_of(possible_rows(true)));
+    selection_of(best).emplace(set, std::move(homes));
     return way();
 }
 
 std::optional<float> Planner::expected_recall() const {
     const Method first = way();
     if (first == Method::rows || first == Method::scan) return 1.0F;
-    if (first == Method::lists)
-        return list::measured_recall(std::max(wish_.list_recall, list::ReachCurve::recalls[0]));
-    if (first == Method::partitions) return list::measured_recall(wish_.reach_recall);
+    if (first == Method::lists || first == Method::tenants)
+        return cells::measured_recall(std::max(wish_.cell_recall, cells::WalkCurve::recalls[0]));
+    if (first == Method::partitions) return cells::measured_recall(wish_.cell_recall);
     const float measured = indexes_.graph->recall().recall_at(ef() != 0 ? ef() : default_ef());
     return measured == 0 ? std::nullopt : std::optional(measured);
+}
+
+// Damage to the cells of the graph's vectors does not affect searches of the graph.
+bool Planner::has_damaged_partitions() const {
+    const auto is_damaged = [](const cells::CellSet::Part& part) {
+        return part.has_marks && part.file->is_damaged();
+    };
+    return indexes_.partitions != nullptr &&
+           std::ranges::any_of(indexes_.partitions->parts(), is_damaged);
 }
 
 bool Planner::uses_graph() const {
@@ -169,79 +174,88 @@ double Planner::expected_visits() const {
 
 double Planner::cost_of_unindexed() const {
     uint64_t count = 0;
-    for (const SegmentView& segment : indexes_.segments) count += segment.unindexed();
+    // A walk through the partitions costs about as much as this many codes.
+    constexpr uint64_t kWalkedMax = 8192;
+    uint64_t marked = 0;
+    for (const SegmentView& segment : indexes_.segments) {
+        count += segment.uncovered();
+        marked += segment.current_partitioned();
+    }
+    count += std::min(marked, kWalkedMax);
     return static_cast<double>(count) * costs_.scanned_code();
 }
 
-// A search that tests entries passes all cells, so it would miss that those of a tenant are few.
-std::pair<double, double> Planner::costs_of_selecting() const {
-    const auto rows = static_cast<double>(matching());
-    const auto compared =
-        static_cast<double>(list::rows_compared(matching(), wanted(), wish_.list_recall));
-    const double tested = compared / rows * indexes_.lists->entries_end();
-    return {rows * Costs::looked_up_row,
-            indexes_.lists->is_by_tenant() ? kImpossible : tested * Costs::tested_entry};
+double Planner::cost_of_unlisted(const cells::CellSet& set) const {
+    const auto all = static_cast<double>(indexes_.current), rows = static_cast<double>(matching());
+    const auto listed = static_cast<double>(set.current(indexes_.segments));
+    // Rows that only the graph has always get exact scores.
+    const double in_graph =
+        indexes_.graph == nullptr ? 0 : indexes_.graph->count() - indexes_.deleted_nodes->count();
+    const double row = costs_.row() * rows / all;
+    return std::min(std::max(0.0, all - listed) * row,
+                    cost_of_unindexed() + std::max(0.0, in_graph - listed) * row);
 }
 
-// If a search would compare most rows anyway, ranking their many cells costs more than it saves.
-bool Planner::takes_all_listed() const {
-    constexpr double kTimes = 2.2;
-    return !costs_.is_cold && !indexes_.lists->is_by_tenant() && !tests_entries() &&
-           static_cast<double>(matching()) <=
-               kTimes * static_cast<double>(
-                            list::rows_compared(matching(), wanted(), wish_.list_recall));
+cells::WalkAim Planner::aim_of_walk() const {
+    return {.recall = wish_.cell_recall,
+            .results = wanted(),
+            .share = static_cast<double>(std::max<uint64_t>(matching(), 1)) /
+                     static_cast<double>(std::max<uint64_t>(indexes_.current, 1))};
+}
+
+// Next to a graph, a walk needs the rows of a filter to find those that the cells lack.
+double Planner::cost_of_walk() const {
+    const cells::CellSet* const set = indexes_.partitions;
+    if (set == nullptr || set->is_damaged() || wish_.is_exact || wanted() * 16 > indexes_.current ||
+        (indexes_.graph != nullptr && (wish_.filter == nullptr || !set->has_table())))
+        return kImpossible;
+    const cells::WalkAim aim = aim_of_walk();
+    const cells::CellFile& file = *set->parts()[0].file;
+    const double size = static_cast<double>(file.entries()) / file.cell_count();
+    const double own =
+        costs_.walk(static_cast<double>(wanted()), entries_walked(file, aim), size, aim.share);
+    return own + (wish_.filter != nullptr && set->has_table() ? cost_of_unlisted(*set) : 0);
 }
 
 // Until the rows are selected, the estimate assumes that they are listed like all rows, and spread
 // over all cells unless they are a tenant's.
-double Planner::cost_of_lists() const {
-    const list::ListSet* const lists = indexes_.lists;
-    if (lists == nullptr || lists->is_damaged() || has_damaged_partitions() || wanted() == 0 ||
-        wanted() * 4 > matching())
+double Planner::cost_of_selection(Method way) const {
+    const cells::CellSet* const set = set_of(way);
+    if (set == nullptr || !set->has_table() || set->is_damaged() || has_damaged_partitions() ||
+        wanted() == 0 || wanted() * 4 > matching())
         return kImpossible;
+    const std::optional<cells::Selection>& known = selection_of(way);
     const uint64_t all = matching(),
-                   rows = lists_ ? lists_->rows()
-                                 : all * std::min<uint64_t>(lists->listed(), indexes_.current) /
-                                       indexes_.current;
-    const auto others = static_cast<double>(all - std::min(all, rows));
-    const list::ListFile& file = *lists->parts()[0].file;
-    const size_t groups = lists->is_by_tenant() ? 1 : file.groups().size();
-    const size_t cells = lists->is_by_tenant() || takes_all_listed()
-                             ? groups
-                             : static_cast<size_t>(std::min<uint64_t>(rows, file.cells().size()));
-    const auto [looking_up, testing] = costs_of_selecting();
-    const double own =
-        std::min(looking_up, testing) +
-        (wish_.filter->is_deferred() ? Costs::completed_row * static_cast<double>(all) : 0) +
-        costs_.lists(static_cast<double>(wanted()), static_cast<double>(rows),
-                     static_cast<double>(list::rows_compared(rows, wanted(), wish_.list_recall)),
-                     static_cast<double>(lists_ ? lists_->cells() : cells),
-                     static_cast<double>(lists_ ? lists_->groups() : groups));
-    // Rows that only the graph has always get exact scores.
-    const double in_graph =
-        indexes_.graph == nullptr ? 0 : indexes_.graph->count() - indexes_.deleted_nodes->count();
-    const double lagging = std::max(0.0, in_graph - lists->listed()) * static_cast<double>(all) /
-                           static_cast<double>(indexes_.current);
-    return own + std::min(others * costs_.row(), cost_of_unindexed() + lagging * costs_.row());
+                   rows = known
+                              ? known->rows()
+                              : all * std::min(set->current(indexes_.segments), indexes_.current) /
+                                    indexes_.current;
+    const cells::CellFile& file = *set->parts()[0].file;
+    const double per_cell = static_cast<double>(rows) / file.cell_count();
+    const double cells = known ? static_cast<double>(known->cells())
+                         : way == Method::tenants
+                             ? 1 + static_cast<double>(rows) * file.cell_count() / file.homes()
+                             : file.cell_count() * per_cell / (0.7 + per_cell);
+    const double finding =
+        known ? 0 : Costs::looked_up_row + (wish_.filter->is_deferred() ? Costs::completed_row : 0);
+    const double passing = known ? 0 : Costs::passed_home * set->homes_end();
+    return passing + finding * static_cast<double>(all) + cost_of_unlisted(*set) +
+           costs_.selection(
+               static_cast<double>(wanted()), static_cast<double>(rows),
+               static_cast<double>(cells::rows_compared(rows, wanted(), wish_.cell_recall)), cells);
 }
 
 double Planner::cost_of(Method way) const {
     const auto all = static_cast<double>(indexes_.current), rows = static_cast<double>(matching());
     if (way == Method::scan) return all * costs_.scanned();
-    if (way == Method::partitions) {
-        const bool can = indexes_.graph == nullptr && indexes_.partitions != nullptr &&
-                         !has_damaged_partitions() && !wish_.is_exact &&
-                         wanted() * 16 <= indexes_.current;
-        // Under a selective filter, a search scans most partitions.
-        return can ? all * costs_.scanned_code() * (rows * 8 < all ? 1 : 0.3) : kImpossible;
-    }
+    if (way == Method::partitions) return cost_of_walk();
     if (wish_.filter == nullptr) return kImpossible;
     if (way == Method::rows) return rows * costs_.row();
     if (wish_.is_exact) return kImpossible;
-    if (matching() <= std::max(kCodesRowsMin, 2 * wanted()) &&
-        (way != Method::lists || !costs_.is_cold))
+    const bool selects = way == Method::lists || way == Method::tenants;
+    if (matching() <= std::max(kCodesRowsMin, 2 * wanted()) && (!selects || !costs_.is_cold))
         return kImpossible;
-    if (way == Method::lists) return cost_of_lists();
+    if (selects) return cost_of_selection(way);
     if (!uses_graph()) return kImpossible;
     if (way == Method::graph)
         return expected_visits() * Costs::visit(*indexes_.graph) + cost_of_unindexed();
@@ -254,7 +268,7 @@ double Planner::cost_of(Method way) const {
 std::pair<double, Method> Planner::cheapest(Method except) const {
     using enum Method;
     std::pair best(cost_of(scan), scan);
-    for (const Method each : {rows, codes, graph, partitions, lists}) {
+    for (const Method each : {rows, codes, graph, partitions, lists, tenants}) {
         if (each != except && (tried_ >> static_cast<unsigned>(each) & 1) == 0)
             best = std::min(best, {cost_of(each), each});
     }

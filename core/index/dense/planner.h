@@ -4,20 +4,21 @@
 // Not thread-safe: belongs to one search.
 #pragma once
 
+#include "core/index/cells/selection.h"
+#include "core/index/cells/walk.h"
 #include "core/index/dense/costs.h"
 #include "core/index/dense/parts.h"
 #include "core/index/dense/search.h"
 #include "core/index/graph/graph_search.h"
-#include "core/index/list/list_search.h"
-#include "core/index/list/partition_search.h"
 
 namespace grape::index::dense {
 
-// `rows` scores each row that passes the filter, `codes` first compares the codes of these rows in
-// the graph, and `lists` those in the lists. `graph` searches the graph, `partitions` scans a part
-// of the vectors if there is no graph, and `scan` scores all vectors. If an approximate way finds
-// too few results, the search continues with the next cheapest.
-enum class Method : uint8_t { rows, codes, graph, partitions, scan, lists };
+// `rows` scores each row that passes the filter, and `codes` first compares the codes of these rows
+// in the graph. `lists` compares their homes in the partitions instead, and `tenants` those in the
+// cells of tenants. `graph` searches the graph, `partitions` walks through the nearest cells, and
+// `scan` scores all vectors. If an approximate way finds too few results, the search continues with
+// the next cheapest.
+enum class Method : uint8_t { rows, codes, graph, partitions, scan, lists, tenants };
 
 // The indexes of a source. One that it lacks is null.
 struct Indexes {
@@ -27,8 +28,8 @@ struct Indexes {
     uint64_t current = 0;  // the number of vectors that can be found
     const graph::GraphSegment* graph = nullptr;
     const ChunkedBitset* deleted_nodes = nullptr;
-    const list::ListSet* partitions = nullptr;
-    const list::ListSet* lists = nullptr;
+    const cells::CellSet* partitions = nullptr;
+    const cells::CellSet* tenants = nullptr;
     bool is_random_part = false;
 };
 
@@ -37,9 +38,9 @@ struct Wish {
 
     uint64_t limit = 0;
     const PlannedFilter* filter = nullptr;
-    uint32_t ef = 0;                          // 0: as the recall needs
-    float recall = 0;                         // of the graph; 0: the default
-    float reach_recall = 0, list_recall = 0;  // of partitions and of lists; not 0
+    uint32_t ef = 0;        // 0: as the recall needs
+    float recall = 0;       // of the graph; 0: the default
+    float cell_recall = 0;  // not 0
     packing::CodeUse codes;
     bool is_exact = false;
 };
@@ -47,7 +48,7 @@ struct Wish {
 // The recall that a search wants of partitions. An `ef` counts as much as in a typical graph.
 float recall_of(const Source& source, const Effort& effort, float otherwise);
 // Finds the vectors of rows. With `is_partitioned`, only those that the partitions have.
-list::FindPlace places_in(const Source& source, bool is_partitioned);
+cells::FindPlace places_in(const Source& source, bool is_partitioned);
 inline void note_search(const Source& source) {
     std::atomic<bool>& is_searched = *source.vectors.is_searched;
     if (!source.is_check && !is_searched.load(std::memory_order_relaxed))
@@ -69,17 +70,22 @@ class Planner {
     uint64_t kept() const {
         return graph::candidates_kept(*indexes_.graph, wanted(), ef(), wish_.codes, default_ef());
     }
-    bool has_damaged_partitions() const {
-        return indexes_.partitions != nullptr && indexes_.partitions->is_damaged();
-    }
+    bool has_damaged_partitions() const;
     // A search that keeps many of the vectors as candidates is slower than a scan.
     bool uses_graph() const;
     double cost_of(Method way) const;
-    double cost_of_lists() const;
-    // Of finding the entries of the rows: by looking up each row, and by testing entries.
-    std::pair<double, double> costs_of_selecting() const;
-    bool tests_entries() const { return costs_of_selecting().second < costs_of_selecting().first; }
-    bool takes_all_listed() const;
+    double cost_of_walk() const;
+    cells::WalkAim aim_of_walk() const;
+    // For the ways `lists` and `tenants`:
+    const cells::CellSet* set_of(Method way) const {
+        return way == Method::tenants ? indexes_.tenants : indexes_.partitions;
+    }
+    std::optional<cells::Selection>& selection_of(Method way) const {
+        return selections_[way == Method::tenants ? 1 : 0];
+    }
+    double cost_of_selection(Method way) const;
+    // Of the rows that pass the filter and that a set with a table lacks.
+    double cost_of_unlisted(const cells::CellSet& set) const;
     double cost_of_unindexed() const;
     // Among the ways that were not tried, a scan, and not `except`.
     std::pair<double, Method> cheapest(Method except) const;
@@ -101,7 +107,7 @@ class Planner {
     const Costs costs_;
     unsigned tried_ = 0;  // a bit for each way
     mutable std::optional<std::vector<uint32_t>> rows_;
-    mutable std::optional<list::ListSearch> lists_;
+    mutable std::array<std::optional<cells::Selection>, 2> selections_;
 };
 
 }  // namespace grape::index::dense

@@ -13,19 +13,19 @@ namespace {
 constexpr std::string_view kNames[] = {"rows", "codes", "graph",  "partitions",
                                        "scan", "lists", "tenants"};
 
-// The rows of a filter that are not in the lists.
+// The rows of a filter that are not in a set of cells.
 class UnlistedRows final : public RowTest {
   public:
-    UnlistedRows(RowTest& filter, const list::ListSet& lists) : filter_(filter), lists_(lists) {}
+    UnlistedRows(RowTest& filter, const cells::CellSet& set) : filter_(filter), set_(set) {}
     bool may_match(uint32_t row) const override {
-        return filter_.may_match(row) && lists_.entry_of(row) == list::ListSet::no_entry;
+        return filter_.may_match(row) && set_.home_of(row) == cells::CellSet::no_home;
     }
     base::Result<bool> matches(uint32_t row) override { return filter_.matches(row); }
     uint64_t count_max() const override { return filter_.count_max(); }
 
   private:
     RowTest& filter_;
-    const list::ListSet& lists_;
+    const cells::CellSet& set_;
 };
 
 // A running query.
@@ -42,10 +42,7 @@ class Search : public Planner {
         if (!wish_.is_exact) note_search(source_);
         for (;; top_ = empty_) {
             const Method next = way();
-            if (query_.filter != nullptr)
-                query_.filter->prepare_for(next == Method::graph
-                                               ? static_cast<uint64_t>(expected_visits())
-                                               : indexes_.current);
+            if (query_.filter != nullptr) query_.filter->prepare_for(candidates_of(next));
             if (next == Method::scan || (shares_rows && next == Method::rows)) return Left(next);
             tried_ |= 1u << static_cast<unsigned>(next);
             const base::Result<bool> found = try_way(next);
@@ -74,10 +71,14 @@ class Search : public Planner {
     bool has_enough() const {
         return query_.has_threshold || top_.size() >= std::min(wanted(), matching());
     }
+    uint64_t candidates_of(Method way) const;
     bool is_unguided() const;
     // Returns false if results may be incomplete.
     base::Result<bool> try_way(Method way);
-    base::Status search_lists();
+    base::Result<bool> walk_partitions();
+    base::Result<bool> walk_parts(const FlatQuery& query, const cells::WalkAim& aim, bool by_table);
+    base::Status search_unlisted(const cells::CellSet& set);
+    base::Status search_uncovered(const FlatQuery& query);
     graph::GraphQuery graph_query(bool by_rows);
     base::Result<bool> search_graph(bool by_rows);
     base::Status search_unindexed(const FlatQuery& query);
@@ -163,17 +164,76 @@ bool Search::is_unguided() const {
     return indexes_.graph->scale().is_near_mean(query_.vector.data(), best, deviations);
 }
 
+// About how many rows a way tests if the rows of the filter are not known.
+uint64_t Search::candidates_of(Method way) const {
+    constexpr double kCandidatesPerResult = 40;
+    if (way == Method::graph) return static_cast<uint64_t>(expected_visits());
+    if (way != Method::partitions || indexes_.graph != nullptr) return indexes_.current;
+    return static_cast<uint64_t>(kCandidatesPerResult * static_cast<double>(wanted()) /
+                                 aim_of_walk().share);
+}
+
 base::Result<bool> Search::try_way(Method way) {
     if (way == Method::graph || way == Method::codes) return search_graph(way == Method::codes);
-    GRAPE_TRY(way == Method::rows    ? search_rows(possible_rows())
-              : way == Method::lists ? search_lists()
-                                     : search_unindexed(flat()));
+    if (way == Method::partitions) return walk_partitions();
+    if (way == Method::rows) {
+        GRAPE_TRY(search_rows(possible_rows()));
+    } else {
+        GRAPE_TRY(
+            selection_of(way)->run(flat(), places_in(source_, false), wish_.cell_recall, wanted()));
+        GRAPE_TRY(search_unlisted(*set_of(way)));
+    }
     return true;
 }
 
-base::Status Search::search_lists() {
-    GRAPE_TRY(lists_->run(flat(), places_in(source_, false), wish_.list_recall, wanted()));
-    const std::span<const uint32_t> others = lists_->unlisted();
+// If the matching rows are far from the query, the walk gives up, and the next way follows.
+base::Result<bool> Search::walk_partitions() {
+    cells::WalkAim aim = aim_of_walk();
+    const PlannedFilter* const filter = query_.filter;
+    if (filter != nullptr && (!filter->is_deferred() || indexes_.graph != nullptr)) {
+        aim.passing = &filter->possible();
+        aim.tested_max =
+            static_cast<uint64_t>(cheapest(Method::partitions).first / Costs::tested_entry);
+    } else {
+        aim.share = 1;
+    }
+    const bool by_table = aim.passing != nullptr && indexes_.partitions->has_table();
+    GRAPE_ASSIGN(const bool is_complete, walk_parts(flat(), aim, by_table));
+    if (!is_complete) return false;
+    GRAPE_TRY(by_table ? search_unlisted(*indexes_.partitions) : search_uncovered(flat()));
+    return true;
+}
+
+// Takes the listed vectors, or else the marked ones. The oldest file is the largest, and gives the
+// others a bound.
+base::Result<bool> Search::walk_parts(const FlatQuery& query, const cells::WalkAim& aim,
+                                      bool by_table) {
+    const cells::CellSet& set = *indexes_.partitions;
+    FlatQuery own = query;
+    const auto is_far = [](const SegmentView& each) { return each.data->is_far(); };
+    own.has_far_vectors =
+        set.parts().front().file->is_cold() && std::ranges::any_of(indexes_.segments, is_far);
+    const cells::FindPlace find = places_in(source_, !by_table);
+    for (const cells::CellSet::Part& part : set.parts()) {
+        if (!by_table && !part.has_marks) continue;
+        const auto find_own = [&](const cells::Estimate& entry) -> base::Result<cells::Place> {
+            const bool is_own = by_table
+                                    ? set.home_of(entry.item) - part.first_home < part.file->rows()
+                                    : !part.newer->test(entry.item);
+            return is_own ? find(entry) : cells::Place();
+        };
+        GRAPE_ASSIGN(
+            const cells::WalkReport report,
+            cells::walk(*part.file, own, by_table || part.newer != nullptr ? find_own : find, aim));
+        if (!report.is_complete) return false;
+    }
+    return true;
+}
+
+// Searches the rows of the filter that a set with a table lacks.
+base::Status Search::search_unlisted(const cells::CellSet& set) {
+    if (set.current(indexes_.segments) == indexes_.current) return {};
+    const std::vector<uint32_t> others = set.unlisted(query_.filter->possible());
     if (static_cast<double>(others.size()) * costs_.row() <= cost_of_unindexed())
         return search_rows(others);
     std::vector<uint32_t> in_graph;
@@ -183,24 +243,21 @@ base::Status Search::search_lists() {
         if (segment != nullptr && segment->indexed.test(position)) in_graph.push_back(row);
     }
     GRAPE_TRY(search_rows(in_graph));
-    UnlistedRows test(*query_.filter, *indexes_.lists);
-    return search_unindexed({query_.vector.data(), &top_, &test, source_.rows.stop()});
+    UnlistedRows test(*query_.filter, set);
+    const FlatQuery query{query_.vector.data(), &top_, &test, source_.rows.stop()};
+    return &set == indexes_.partitions ? search_uncovered(query) : search_unindexed(query);
 }
 
 // Searches the vectors that are not in the graph.
 base::Status Search::search_unindexed(const FlatQuery& query) {
-    if (indexes_.partitions != nullptr) {
-        double share = query_.filter == nullptr ? 1 : 0;
-        // The filter also counts the rows that lack this vector.
-        if (share == 0 && query.test == query_.filter && query_.filter->is_exact())
-            share = static_cast<double>(query_.filter->count_max()) / source_.rows.high();
-        FlatQuery own = query;
-        const auto is_far = [](const SegmentView& each) { return each.data->is_far(); };
-        own.has_far_vectors = indexes_.partitions->parts().front().file->is_cold() &&
-                              std::ranges::any_of(indexes_.segments, is_far);
-        GRAPE_TRY(list::search_partitions(*indexes_.partitions, own, places_in(source_, true),
-                                          wish_.reach_recall, wanted(), share));
-    }
+    if (indexes_.partitions != nullptr)
+        GRAPE_TRY(
+            walk_parts(query, {.recall = wish_.cell_recall, .results = wanted()}, false).status());
+    return search_uncovered(query);
+}
+
+// Searches the vectors that are neither in the graph nor in the partitions.
+base::Status Search::search_uncovered(const FlatQuery& query) {
     const auto& codes = source_.vectors.parts().codes;
     if (codes != nullptr && source_.is_published) return codes->search(indexes_.segments, query);
     return flat_search(indexes_.segments, source_.shape, std::span(&query, 1),
@@ -309,12 +366,11 @@ Way way_of(const Source& source, const Query& query) {
     if (source.is_multi) return way_of_multi(source, query);
     const Planner planner(source, query);
     const Method way = planner.way();
-    const list::ListSet& lists = source.vectors.parts().lists;
-    const std::string_view name =
-        kNames[static_cast<size_t>(way) + (way == Method::lists && lists.is_by_tenant() ? 1 : 0)];
-    return {
-        name, !is_approximate(name),
-        source.vectors.has_index() || !lists.empty() ? planner.expected_recall() : std::nullopt};
+    const std::string_view name = kNames[static_cast<size_t>(way)];
+    return {name, !is_approximate(name),
+            source.vectors.has_index() || !source.vectors.parts().tenants.empty()
+                ? planner.expected_recall()
+                : std::nullopt};
 }
 
 }  // namespace grape::index::dense

@@ -37,7 +37,7 @@ base::Status verify_graph(const IndexedVectors& segments, uint32_t rows_high) {
 void IndexedVectors::verify(uint32_t rows_high, const Report& report) const {
     report("the graph", verify_graph(*this, rows_high));
     report("the partitions", parts().partitions.verify(all, rows_high));
-    report("the lists", parts().lists.verify(all, rows_high));
+    report("the cells of tenants", parts().tenants.verify(all, rows_high));
 }
 
 }  // namespace grape::index::dense

@@ -4,7 +4,7 @@
 // Threads: one build per database at a time.
 #pragma once
 
-#include "core/index/list/list_builder.h"
+#include "core/index/cells/cell_builder.h"
 #include "core/index/upkeep/upkeep.h"
 
 namespace grape::index::upkeep {
@@ -20,19 +20,19 @@ base::Status build_graph(Host& host);
 // leave no trace. `is_shown`: it reports its progress.
 base::Status build_partitions(Host& host, bool erases, bool is_shown);
 
-// Appends files to the lists; a large build by tenants several, so that a restart continues from
+// Appends files to the cells of tenants; a large build several, so that a restart continues from
 // there. With `anew`, only files of the current version stay.
-base::Status build_lists(Host& host, bool anew);
+base::Status build_tenants(Host& host, bool anew);
 
 // Calls `build` with the newest state, and reserves its memory. If an older file turns out to be
 // damaged, it calls it again.
-using ListBuild =
-    std::function<base::Status(const Current&, const list::BuildOptions&, bool is_first)>;
-base::Status run_list_build(Host& host, bool is_shown, const ListBuild& build);
+using CellBuild =
+    std::function<base::Status(const Current&, const cells::BuildOptions&, bool is_first)>;
+base::Status run_cell_build(Host& host, bool is_shown, const CellBuild& build);
 // Finishes the file, and opens it.
-base::Result<std::shared_ptr<list::ListFile>> open_lists(const Host& host, const Current& vector,
-                                                         NewFile& file);
+base::Result<std::shared_ptr<cells::CellFile>> open_cells(const Host& host, const Current& vector,
+                                                          NewFile& file);
 // `vector` must outlive the result.
-list::FindPlace places_of(const Current& vector);
+cells::FindPlace places_of(const Current& vector);
 
 }  // namespace grape::index::upkeep

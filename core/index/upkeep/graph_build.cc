@@ -207,7 +207,8 @@ bool GraphBuild::serve_searches() {
         if (now.vectors == nullptr || now.checkpoint == partitioned_) return {};
         const IndexChoice choice{host_.sizes, now};
         if (choice.vectors / 3 < host_.sizes.partition_vectors_min || choice.is_graph_replaced() ||
-            !choice.are_partitions_due(kUnindexedPercentBusy)) {
+            !(choice.are_new_vectors_due(kUnindexedPercentBusy) ||
+              choice.parts.partitions.is_damaged())) {
             return {};
         }
         partitioned_ = now.checkpoint;
@@ -345,9 +346,9 @@ Status GraphBuild::enter() {
         GRAPE_TRY(dense::mark_indexed(graph, copy.all, now.rows_high));
         copy.parts().graph = std::move(graph);
         copy.parts().draft.reset();
-        const std::span<const list::ListSet::Part> old = copy.parts().partitions.parts();
-        Result<list::ListSet> left =
-            list::ListSet::mark({old.begin(), old.end()}, copy.all, now.rows_high);
+        const std::span<const cells::CellSet::Part> old = copy.parts().partitions.parts();
+        Result<cells::CellSet> left =
+            cells::CellSet::of({old.begin(), old.end()}, copy.all, now.rows_high);
         // Their damage must not cost the graph.
         if (!left.ok()) copy.drop_partitions();
         if (left.ok()) copy.parts().partitions = std::move(left).value();

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/index/list/list_builder.h"
+#include "core/index/cells/cell_builder.h"
 #include "core/index/upkeep/graph_draft.h"
 #include "core/index/upkeep/graph_vectors.h"
 
@@ -23,12 +23,12 @@ uint64_t graph_vectors_min(const dense::Sizes& sizes, const dense::Settings& set
 }
 
 bool can_partition(const dense::Settings& settings) {
-    return settings.kind == vector::VectorKind::dense && list::Space::suits(settings.shape);
+    return settings.kind == vector::VectorKind::dense && cells::Space::suits(settings.shape);
 }
 
 // Qdrant's users turn off the index of multi-vectors that only rank the results of a prefetch.
 bool has_token_index(const dense::Settings& settings) {
-    return settings.kind == vector::VectorKind::multi && list::Space::suits(settings.shape) &&
+    return settings.kind == vector::VectorKind::multi && cells::Space::suits(settings.shape) &&
            !settings.is_turned_off;
 }
 
@@ -37,10 +37,9 @@ bool has_large_graph(const dense::Sizes& sizes, const dense::Parts& parts) {
     return parts.graph && parts.graph->segment->count() / 6 >= sizes.partition_vectors_min;
 }
 
-// The number of vectors that lists are for.
-uint64_t vectors_for_lists(const IndexChoice& choice) {
-    if (!can_partition(choice.settings)) return 0;
-    return choice.vectors - (choice.settings.has_tenants() ? 0 : count_unindexed(choice.segments));
+// The number of vectors that the cells of tenants are for.
+uint64_t vectors_of_tenants(const IndexChoice& choice) {
+    return can_partition(choice.settings) && choice.settings.has_tenants() ? choice.vectors : 0;
 }
 
 // The nodes of a graph can be built in a mapped file, unless the placement is `cold`.
@@ -122,9 +121,7 @@ bool IndexChoice::has_only_partitions() const {
     return has_token_index(settings) || has_outgrown_graphs();
 }
 
-bool IndexChoice::are_partitions_due(uint64_t percent) const {
-    const bool is_multi = has_token_index(settings);
-    if (!is_multi && !can_partition(settings)) return false;
+bool IndexChoice::are_new_vectors_due(uint64_t percent) const {
     const bool replaces = is_graph_replaced();
     const bool flushes = has_only_partitions();
     uint64_t uncovered = 0;
@@ -132,14 +129,9 @@ bool IndexChoice::are_partitions_due(uint64_t percent) const {
         if (!segment.data->in_file() && !flushes) continue;
         uncovered += replaces ? segment.current() : segment.uncovered();
     }
-    if (are_partitions_worn()) return true;
-    const std::span<const list::ListSet::Part> files = parts.partitions.parts();
-    if (percent == 0 && !files.empty() &&
-        (uncovered + count_outdated(segments) != 0 || files.size() > 1 ||
-         files[0].file->has_traces()))
-        return true;
+    if (percent == 0 && !parts.partitions.empty() && uncovered != 0) return true;
     const uint64_t least = sizes.partition_vectors_min / (has_large_graph(sizes, parts) ? 2 : 1);
-    const uint64_t width = list::vectors_per_row(segments.all, settings.dense_bytes());
+    const uint64_t width = cells::vectors_per_row(segments.all, settings.dense_bytes());
     const bool is_loading = percent == kUnindexedPercentBusy && !*segments.is_searched;
     const uint64_t part = is_loading ? 4 : 64;
     return vectors * width >= graph_vectors_min(sizes, settings, percent == 0) &&
@@ -147,41 +139,55 @@ bool IndexChoice::are_partitions_due(uint64_t percent) const {
            uncovered >= count_partitioned(segments) / part;
 }
 
+bool IndexChoice::are_partitions_due(uint64_t percent) const {
+    if (!has_token_index(settings) && !can_partition(settings)) return false;
+    if (are_partitions_worn() || are_new_vectors_due(percent)) return true;
+    const std::span<const cells::CellSet::Part> files = parts.partitions.parts();
+    const uint64_t least = sizes.partition_vectors_min, missing = count_unlisted();
+    if (files.empty()) return missing >= 2 * least;
+    if (percent == 0) {
+        return missing + count_outdated(segments) != 0 || files.size() > 1 ||
+               files[0].file->has_traces();
+    }
+    // A bulk load would copy its entries again and again.
+    const uint64_t listed = parts.partitions.current(segments.all);
+    if (percent == kUnindexedPercentBusy && !*segments.is_searched)
+        return missing >= std::max(least, listed);
+    return missing > std::max(least / 64, listed / 256);
+}
+
+uint64_t IndexChoice::count_unlisted() const {
+    return settings.has_tenants() ? 0 : count_only_in_graph(segments);
+}
+
 bool IndexChoice::are_partitions_worn() const {
     return parts.partitions.is_damaged() || count_outdated(segments) * 5 > parts.partitions.rows();
 }
 
-bool IndexChoice::is_worn(const list::ListSet::Part& part) const {
+bool IndexChoice::is_worn(const cells::CellSet::Part& part) const {
     return part.file->is_damaged() || part.file->facts().field != settings.tenant_field ||
-           uint64_t{part.listed} * 5 < uint64_t{part.file->entries()} * 4;
+           uint64_t{part.listed} * 5 < uint64_t{part.file->rows()} * 4;
 }
 
-bool IndexChoice::are_lists_due(uint64_t percent) const {
-    const list::ListSet& lists = parts.lists;
-    const bool has_tenants = settings.has_tenants();
-    const uint64_t wanted = vectors_for_lists(*this), least = sizes.partition_vectors_min;
-    if (lists.empty()) {
+bool IndexChoice::are_tenants_due(uint64_t percent) const {
+    const std::span<const cells::CellSet::Part> files = parts.tenants.parts();
+    const uint64_t wanted = vectors_of_tenants(*this), least = sizes.partition_vectors_min;
+    if (files.empty())
         return wanted != 0 &&
-               wanted >= (has_tenants
-                              ? std::max(least, graph_vectors_min(sizes, settings, percent == 0))
-                              : 2 * least);
-    }
-    if (are_lists_obsolete()) return false;
-    if (std::ranges::any_of(lists.parts(), std::bind_front(&IndexChoice::is_worn, this)))
-        return true;
-    const uint64_t listed = lists.listed(), missing = wanted - std::min(wanted, listed);
+               wanted >= std::max(least, graph_vectors_min(sizes, settings, percent == 0));
+    if (are_tenants_obsolete()) return false;
+    if (std::ranges::any_of(files, std::bind_front(&IndexChoice::is_worn, this))) return true;
+    const uint64_t listed = parts.tenants.current(segments.all),
+                   missing = wanted - std::min(wanted, listed);
     if (percent == 0) {
-        const uint64_t first = lists.parts().front().file->facts().version;
-        const auto has_traces = [](const auto& part) {
-            return part.listed != part.file->entries();
-        };
-        return missing != 0 || std::ranges::any_of(lists.parts(), has_traces) ||
-               first != (has_tenants ? state.version : lists.parts().back().file->facts().version);
+        const auto has_traces = [](const auto& part) { return part.listed != part.file->rows(); };
+        return missing != 0 || std::ranges::any_of(files, has_traces) ||
+               files.front().file->facts().version != state.version;
     }
     // A bulk load would group its vectors again and again.
     if (percent == kUnindexedPercentBusy && !*segments.is_searched)
         return missing >= std::max(least, listed);
-    return missing > std::max(least / (has_tenants ? 4 : 64), listed / (has_tenants ? 16 : 256));
+    return missing > std::max(least / 4, listed / 16);
 }
 
 bool IndexChoice::is_graph_obsolete(bool erases) const {
@@ -199,17 +205,16 @@ bool IndexChoice::is_graph_obsolete(bool erases) const {
 
 bool IndexChoice::are_partitions_obsolete() const {
     if (parts.partitions.empty()) return false;
-    const list::ListFile& index = *parts.partitions.parts().front().file;
+    const cells::CellFile& index = *parts.partitions.parts().front().file;
     if (index.is_multi() && !has_token_index(settings)) return true;
+    if (parts.graph && settings.has_tenants() && count_partitioned(segments) == 0) return true;
     return count_outdated(segments) != 0 &&
-           count_partitioned(segments) * (index.entries() / index.rows()) <=
+           parts.partitions.current(segments.all) * (index.homes() / index.rows()) <=
                sizes.partition_vectors_min / 4;
 }
 
-bool IndexChoice::are_lists_obsolete() const {
-    const bool has_tenants = settings.has_tenants();
-    return !parts.lists.empty() &&
-           vectors_for_lists(*this) <= sizes.partition_vectors_min / (has_tenants ? 4 : 1);
+bool IndexChoice::are_tenants_obsolete() const {
+    return !parts.tenants.empty() && vectors_of_tenants(*this) <= sizes.partition_vectors_min / 4;
 }
 
 bool IndexChoice::is_draft_obsolete() const {

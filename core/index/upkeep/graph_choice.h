@@ -32,31 +32,36 @@ struct IndexChoice {
     bool has_outgrown_graphs() const;
     // Whether the next partitions take all vectors, and the graph ends when they are complete.
     bool is_graph_replaced() const;
-    // Whether the vectors in files that no index has are at least `partition_vectors_min` (half as
-    // many next to a large graph), and a part of the partitioned ones, which is larger during a
-    // bulk load. A multi-vector counts as all its vectors. Worn partitions are also due. With 0
-    // percent, one vector, entry or further file is enough for existing ones.
+    // Whether the vectors in files that no index has are enough for a new file, and a part of the
+    // partitioned ones, which is larger during a bulk load. A multi-vector counts as all its
+    // vectors. With 0 percent, one vector is enough for existing partitions.
+    bool are_new_vectors_due(uint64_t percent) const;
+    // Whether that is so, or the partitions are worn, or they lack many vectors of the graph. With
+    // 0 percent, one unused entry or further file is enough.
     bool are_partitions_due(uint64_t percent) const;
+    // The vectors of the graph that the partitions lack, although filters need them. With tenants,
+    // filters take the cells of these instead.
+    uint64_t count_unlisted() const;
     // Whether they are damaged, or a fifth of their entries is outdated.
     bool are_partitions_worn() const;
     // Whether vectors in memory are flushed for partitions, because no graph will take them.
     bool has_only_partitions() const;
-    // Whether the lists lack more than a small part of the vectors that they are for, or have a
-    // file to replace. They are for all vectors if a field has the option `is_tenant` and there are
-    // `partition_vectors_min`, and otherwise for those of a graph that has twice as many.
-    // With 0 percent, any change is enough.
-    bool are_lists_due(uint64_t percent) const;
-    // Whether the file is damaged, is for another field, or a fifth of its entries is unused.
-    bool is_worn(const list::ListSet::Part& part) const;
+    // Whether the cells of tenants lack more than a small part of the vectors, or have a file to
+    // replace. They exist if a field has the option `is_tenant`, from `partition_vectors_min`
+    // vectors on. With 0 percent, any change is enough.
+    bool are_tenants_due(uint64_t percent) const;
+    // Whether this file of tenants is damaged, is for another field, or a fifth of its entries is
+    // unused.
+    bool is_worn(const cells::CellSet::Part& part) const;
 
     // Whether the graph has deleted nodes, and too few vectors remain to replace it, or whether it
     // is useless and a new one would be too large. With `erases`, one deleted node is enough.
     bool is_graph_obsolete(bool erases = false) const;
-    // Whether too few vectors remain in the partitions, or their multi-vectors are to have no
-    // index.
+    // Whether too few vectors remain in the partitions, their multi-vectors are to have no index,
+    // or the graph and the cells of tenants have all their vectors.
     bool are_partitions_obsolete() const;
-    // Whether too few vectors remain that the lists are for.
-    bool are_lists_obsolete() const;
+    // Whether there are no tenants any more, or too few vectors for their cells.
+    bool are_tenants_obsolete() const;
     // Whether no build would continue from the draft.
     bool is_draft_obsolete() const;
 };

@@ -50,12 +50,12 @@ Result<std::optional<dense::GraphState>> open_graph_draft(const Host& host, cons
     return std::optional<dense::GraphState>();
 }
 
-std::shared_ptr<const list::ListFile> open_partition_draft(const Host& host,
-                                                           const Current& vector) {
+std::shared_ptr<const cells::CellFile> open_partition_draft(const Host& host,
+                                                            const Current& vector) {
     const Result<std::shared_ptr<storage::Blob>> blob =
         open_draft(host, vector, DraftKind::partitions);
     if (!blob.ok()) return nullptr;
-    const auto index = list::ListFile::open(*blob, vector.settings.id, vector.settings.shape);
+    const auto index = cells::CellFile::open(*blob, vector.settings.id, vector.settings.shape);
     return index.ok() && (*index)->verify_file().ok() ? *index : nullptr;
 }
 

@@ -20,7 +20,8 @@ bool is_draft_due(const dense::Sizes& sizes, uint64_t saved, uint64_t linked, bo
 // Return nothing if the vector has no draft of this kind, or if it is damaged.
 base::Result<std::optional<dense::GraphState>> open_graph_draft(const Host& host,
                                                                 const Current& vector);
-std::shared_ptr<const list::ListFile> open_partition_draft(const Host& host, const Current& vector);
+std::shared_ptr<const cells::CellFile> open_partition_draft(const Host& host,
+                                                            const Current& vector);
 
 // Registers a finished file as the draft. `record` has its identity, and may have a checkpoint.
 base::Status enter_draft(NewFile& file, storage::SegmentRecord record);

@@ -37,7 +37,7 @@ base::Status enter_index(const Host& host, NewFile& file, bool covers, const Add
     if (!marked.uses({.blob = {}, .segment_id = 0})) return {};
     if (covers && seen.settings.is_dense()) {
         auto& codes = marked.parts().codes;
-        codes = std::make_shared<list::UnindexedVectors>(seen.settings.shape, &host.code_memory);
+        codes = std::make_shared<cells::UnindexedVectors>(seen.settings.shape, &host.code_memory);
         // The first search must not pay for the vectors that arrived during the build.
         if (*marked.is_searched) GRAPE_TRY(codes->encode(marked.all));
     }
@@ -46,7 +46,7 @@ base::Status enter_index(const Host& host, NewFile& file, bool covers, const Add
         dense::Parts& parts = now.parts();
         if (parts.graph && parts.graph->id == 0) parts.graph->id = id;
         parts.partitions.name_new(id);
-        parts.lists.name_new(id);
+        parts.tenants.name_new(id);
         // take_over() drops the new index if it cannot find a deleted vector there.
         return now.uses({.blob = {}, .segment_id = id})
                    ? base::Status()

@@ -39,16 +39,12 @@ Status update_partitions(Host& host, uint64_t percent, bool graph_failed) {
     return build_partitions(host, percent == 0, true);
 }
 
-Status update_lists(Host& host, uint64_t percent) {
-    bool flushes = false;
-    const auto is_due = [&](const IndexChoice& now) {
-        flushes = now.settings.has_tenants();
-        return now.are_lists_due(percent);
-    };
+Status update_tenants(Host& host, uint64_t percent) {
+    const auto is_due = [percent](const IndexChoice& now) { return now.are_tenants_due(percent); };
     GRAPE_ASSIGN(const bool builds, ask_now(host, is_due));
     if (!builds) return {};
-    if (flushes) GRAPE_TRY(host.flush(true));
-    return build_lists(host, percent == 0);
+    GRAPE_TRY(host.flush(true));
+    return build_tenants(host, percent == 0);
 }
 
 }  // namespace
@@ -56,15 +52,15 @@ Status update_lists(Host& host, uint64_t percent) {
 bool is_due(const dense::Sizes& sizes, const State& state, uint64_t percent) {
     const IndexChoice choice{sizes, state};
     return choice.is_graph_due(percent) || choice.are_partitions_due(percent) ||
-           choice.are_lists_due(percent);
+           choice.are_tenants_due(percent);
 }
 
 bool has_obsolete(const dense::Sizes& sizes, const State& state) {
     const IndexChoice choice{sizes, state};
     return choice.is_graph_obsolete() || choice.are_partitions_obsolete() ||
-           choice.are_lists_obsolete() || choice.is_draft_obsolete() ||
+           choice.are_tenants_obsolete() || choice.is_draft_obsolete() ||
            choice.parts.has_old_records ||
-           std::ranges::count(choice.parts.lists.parts(), 0u, &list::ListSet::Part::listed) != 0;
+           std::ranges::count(choice.parts.tenants.parts(), 0u, &cells::CellSet::Part::listed) != 0;
 }
 
 bool has_draft(const dense::IndexedVectors& vectors) {
@@ -78,8 +74,8 @@ void drop_obsolete(const dense::Sizes& sizes, const State& state, dense::Indexed
     const IndexChoice choice{sizes, state};
     if (choice.is_graph_obsolete(cleaning != Cleaning::obsolete)) vectors.drop_graph();
     if (choice.are_partitions_obsolete()) vectors.drop_partitions();
-    if (choice.are_lists_obsolete()) parts.lists = {};
-    parts.lists.remove_unused();
+    if (choice.are_tenants_obsolete()) parts.tenants = {};
+    parts.tenants.remove_unused();
     parts.has_old_records = false;
     if (cleaning == Cleaning::drafts || choice.is_draft_obsolete()) parts.draft.reset();
 }
@@ -94,13 +90,44 @@ Status update(Host& host, uint64_t percent) {
     };
     GRAPE_TRY(go_on(update_graph(host, percent)));
     GRAPE_TRY(go_on(update_partitions(host, percent, !refused.ok())));
-    GRAPE_TRY(go_on(update_lists(host, percent)));
+    GRAPE_TRY(go_on(update_tenants(host, percent)));
     return refused;
 }
 
-list::FindPlace places_of(const Current& vector) {
-    return [&vector](const list::Estimate& entry) {
-        list::Place place{.row = entry.item};
+Status run_cell_build(Host& host, bool is_shown, const CellBuild& build) {
+    // A graph build that has paused for this one may use a part of the budget.
+    const base::MemoryBudget& budget = host.build_memory;
+    const cells::BuildOptions options{
+        std::min(host.sizes.partition_build_bytes_max,
+                 budget.bytes_max() - std::min(budget.used(), budget.bytes_max())),
+        [&host] { return host.is_awaited() ? host.cores : 1; }, host.stop,
+        [&host, is_shown](uint64_t rows) {
+            if (is_shown) host.progress.building_linked = rows;
+        }};
+    base::MemoryHold memory(host.build_memory);
+    GRAPE_TRY(memory.grow(options.memory_bytes, "partitions"));
+    Status built;
+    for (const bool is_first : {true, false}) {
+        GRAPE_ASSIGN(const Current vector, host.current());
+        built = vector.vectors != nullptr ? build(vector, options, is_first) : Status();
+        if (is_shown) host.progress.building = host.progress.building_linked = 0;
+        if (built.code() != base::Code::corrupt) break;
+    }
+    // Without `stop`, the vector was deleted.
+    return built.code() == base::Code::cancelled && !host.stop() ? Status() : built;
+}
+
+base::Result<std::shared_ptr<cells::CellFile>> open_cells(const Host& host, const Current& vector,
+                                                          NewFile& file) {
+    GRAPE_ASSIGN(const storage::BlobIdentity written, file.finish());
+    GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob,
+                 host.open(written, vector.settings.placement));
+    return cells::CellFile::open(std::move(blob), vector.settings.id, vector.settings.shape);
+}
+
+cells::FindPlace places_of(const Current& vector) {
+    return [&vector](const cells::Estimate& entry) {
+        cells::Place place{.row = entry.item};
         const SegmentView* const segment = vector.locate(place.row, &place.position);
         if (segment != nullptr) place.data = segment->data.get();
         return place;

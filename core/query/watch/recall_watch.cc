@@ -19,7 +19,7 @@ constexpr uint64_t kSearchesPerCheck = 64, kSearchesPerLateCheck = 512;
 constexpr double kFarBelowAim = 0.05;
 constexpr uint64_t kSearchesPerUrgentCheck = 2;
 constexpr uint64_t kApartUsMin = 10'000;
-// The least that a graph accepts without a `recall`, and the default of partitions.
+// The least that a graph accepts without a `recall`.
 constexpr float kDefaultAim = 0.98F;
 
 // Before the first check, assumes that a scan compares 2 GB in a second.

@@ -79,6 +79,10 @@ NeighbourFields neighbour_fields(uint32_t bits) {
     return kernel_at(best_code_kernels().fields, bits);
 }
 
+CompareEntries compare_entries(uint32_t bits) {
+    return kernel_at(best_code_kernels().entries, bits);
+}
+
 Hadamard hadamard_kernel() {
     return best_code_kernels().hadamard;
 }

@@ -14,6 +14,8 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "core/vector/codes/entries.h"
+
 namespace grape::vector::codes {
 
 inline constexpr size_t kCodeLineBytes = 64;
@@ -80,8 +82,6 @@ struct SearchKernels {
     // The same for longer lists, which keep all numbers. It may write 8 further places. Null if
     // moving the numbers one by one is faster.
     void (*insert_long)(double* list, size_t size, const double* entries, size_t count);
-    // Arranges 32 codes like those of neighbours. `bytes` of each are read, a multiple of 16.
-    void (*gather)(const uint8_t* const* codes, size_t bytes, uint8_t* block);
 };
 const SearchKernels& search_kernels();
 
@@ -93,6 +93,7 @@ struct CodeKernels {
     NeighbourFields fields[2];         // the same
     Hadamard hadamard;
     SearchKernels search;
+    CompareEntries entries[2];  // index: bits per dimension - 1
 };
 extern const CodeKernels scalar_code_kernels;
 extern const CodeKernels sse41_code_kernels;

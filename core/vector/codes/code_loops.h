@@ -16,8 +16,8 @@
 #pragma once
 
 #include "core/vector/codes/code_distance.h"
+#include "core/vector/codes/entry_loops.h"
 #include "core/vector/codes/field_loops.h"
-#include "core/vector/codes/gather_loops.h"
 #include "core/vector/codes/neighbour_loops.h"
 #include "core/vector/codes/packing.h"
 #include "core/vector/codes/rotation_loops.h"
@@ -184,6 +184,6 @@ void score_bits(const uint8_t* query, const uint8_t* const* rows, size_t count, 
              scale_to_tables<Lookup>,                                                            \
              subtract_floats,                                                                    \
              {insert_entries<Lookup, 16>, insert_entries<Lookup, 32>},                           \
-             Lookup::width > 16 ? insert_long<Lookup> : nullptr,                                 \
-             gather_codes<Lookup>},                                                              \
+             Lookup::width > 16 ? insert_long<Lookup> : nullptr},                                \
+            {compare_batch<Lookup, 1>, compare_batch<Lookup, 2>},                                \
     }

@@ -26,12 +26,15 @@ struct Lookup {
         out = reinterpret_cast<Bytes>(
             _mm256_broadcastsi128_si256(_mm_load_si128(reinterpret_cast<const __m128i*>(from))));
     }
-    static void join(const uint8_t* low, const uint8_t* high, Bytes& out) {
+    static void join(const uint8_t* const* lanes, Bytes& out) {
         const auto load = [](const uint8_t* from) {
             return _mm_loadu_si128(reinterpret_cast<const __m128i*>(from));
         };
         out = reinterpret_cast<Bytes>(
-            _mm256_inserti128_si256(_mm256_castsi128_si256(load(low)), load(high), 1));
+            _mm256_inserti128_si256(_mm256_castsi128_si256(load(lanes[0])), load(lanes[1]), 1));
+    }
+    static uint32_t signs(const Ints& all) {
+        return static_cast<uint32_t>(_mm256_movemask_ps(reinterpret_cast<__m256>(all)));
     }
     static void look_up(const Bytes& table, const Bytes& index, Bytes& out) {
         out = reinterpret_cast<Bytes>(_mm256_shuffle_epi8(reinterpret_cast<__m256i>(table),

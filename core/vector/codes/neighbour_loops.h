@@ -8,7 +8,8 @@
 //   Doubles                 a register with numbers of 64 bits
 //   move_up(low, high, one, two)   `high`, moved up by one and two places, after the end of `low`
 //   smaller, larger, add_odd   optional replacements for the plain code
-//   join(low, high, out)    with a width of 32: reads 16 bytes for each half
+//   join(lanes, out)        fills a register with 16 bytes from each of these addresses
+//   signs(ints)             a bit for each negative number
 //   Narrow                  with a width of 64: the class with 32
 // All other operations use the vector types of the compiler, which knows the instructions of each
 // target.
@@ -37,6 +38,11 @@ struct Lookup16 {
     }
     static void repeat(const uint8_t* from, Bytes& out) {
         __builtin_memcpy(&out, from, sizeof(out));
+    }
+    static void join(const uint8_t* const* lanes, Bytes& out) { repeat(lanes[0], out); }
+    static uint32_t signs(const Ints& all) {
+        const Ints bits = all >> 31 & Ints{1, 2, 4, 8};
+        return static_cast<uint32_t>(bits[0] | bits[1] | bits[2] | bits[3]);
     }
 };
 

@@ -68,6 +68,17 @@ struct WideLookup {
         out = reinterpret_cast<Bytes>(
             _mm512_broadcast_i32x4(_mm_load_si128(reinterpret_cast<const __m128i*>(from))));
     }
+    static void join(const uint8_t* const* lanes, Bytes& out) {
+        Narrow::Bytes low, high;
+        Narrow::join(lanes, low);
+        Narrow::join(lanes + 2, high);
+        out = reinterpret_cast<Bytes>(
+            _mm512_inserti64x4(_mm512_castsi256_si512(reinterpret_cast<__m256i>(low)),
+                               reinterpret_cast<__m256i>(high), 1));
+    }
+    static uint32_t signs(const Ints& all) {
+        return _mm512_cmplt_epi32_mask(reinterpret_cast<__m512i>(all), _mm512_setzero_si512());
+    }
     static void look_up(const Bytes& table, const Bytes& index, Bytes& out) {
         out = reinterpret_cast<Bytes>(_mm512_shuffle_epi8(reinterpret_cast<__m512i>(table),
                                                           reinterpret_cast<__m512i>(index)));

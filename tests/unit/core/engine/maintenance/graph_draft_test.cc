@@ -151,15 +151,14 @@ TEST(Drafts, a_tenant_index_continues_unless_optimize_must_erase_points) {
         ASSERT_TRUE(parts.commit_queue->run(change).ok());
         parts.allow_files(4);
         EXPECT_FALSE(parts.optimize());
-        EXPECT_EQ(parts.segments().parts().lists.parts().size(),
-                  5u);  // with that from before the tenants
+        EXPECT_EQ(parts.segments().parts().tenants.parts().size(), 4u);
         parts.reopen();
         if (deletes) {
             ASSERT_TRUE(parts.run(deletion("points", 0, 1)).ok() && parts.flush().ok());
             parts.allow_files(later_files);
             index::upkeep::Progress unused;
             IndexHost host(parts.services(), *parts.commit_queue, unused, {1, 0});
-            const Status built = build_lists(host, false);
+            const Status built = build_tenants(host, false);
             EXPECT_EQ(built.ok(), later_files == 100);
         }
         parts.allow_files(100);
@@ -168,10 +167,10 @@ TEST(Drafts, a_tenant_index_continues_unless_optimize_must_erase_points) {
         EXPECT_EQ(parts.files, deletes ? 7 - std::min(later_files, 6) : 2);
         const snapshot::VectorSegments segments = parts.segments();
         EXPECT_EQ(segments.parts().draft, nullptr);
-        EXPECT_EQ(segments.parts().lists.listed(), segments.current());
-        for (const auto& part : segments.parts().lists.parts())
-            EXPECT_EQ(part.listed, part.file->entries());
-        EXPECT_TRUE(segments.parts().lists.verify(segments.all, parts.shard()->rows.high()).ok());
+        EXPECT_EQ(segments.parts().tenants.current(segments.all), segments.current());
+        for (const auto& part : segments.parts().tenants.parts())
+            EXPECT_EQ(part.listed, part.file->rows());
+        EXPECT_TRUE(segments.parts().tenants.verify(segments.all, parts.shard()->rows.high()).ok());
     }
 }
 

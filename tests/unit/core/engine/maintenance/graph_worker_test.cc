@@ -39,7 +39,9 @@ TEST(GraphWorker, tries_again_a_minute_after_a_failure) {
 
 // Loading computes all marks from the versions of the vectors.
 TEST(GraphWorker, an_index_that_is_registered_during_a_compaction_keeps_its_vectors) {
-    EngineParts parts(sizes_for_graphs());
+    snapshot::Sizes sizes = sizes_for_graphs();
+    sizes.partition_vectors_min = 100;
+    EngineParts parts(sizes);
     std::mt19937 random(1);
     uint64_t points = 0;
     const auto write = [&] {

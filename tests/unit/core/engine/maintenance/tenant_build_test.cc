@@ -1,4 +1,4 @@
-// Tests lists by tenant in a database, by comparing its searches with exact ones.
+// Tests cells by tenant in a database, by comparing its searches with exact ones.
 #include <gtest/gtest.h>
 
 #include "tests/support/wait_until.h"
@@ -7,7 +7,7 @@
 namespace grape::engine::maintenance {
 namespace {
 
-// 1,000 points are enough for lists by tenant.
+// 1,000 points are enough for cells by tenant.
 snapshot::Sizes sizes_for_tenants() {
     snapshot::Sizes sizes = sizes_for_graphs();
     sizes.partition_vectors_min = 1000;
@@ -91,7 +91,7 @@ class Tenants : public Graphs {
 TEST_F(Tenants, searches_stay_right_while_vectors_and_tenants_change) {
     for (const auto& [distance, memory] :
          {std::pair("Euclid", "cached"), {"Cosine", "cold"}, {"Dot", "cold"}}) {
-        // In memory, the codes of the graph are faster for the smallest tenants.
+        // In memory, the codes of the graph are about as fast for the smallest tenants.
         const bool is_cold = std::string_view(memory) == "cold";
         TestDatabase database(path() + distance, sizes_for_tenants());
         fill(database, distance, memory);
@@ -99,7 +99,7 @@ TEST_F(Tenants, searches_stay_right_while_vectors_and_tenants_change) {
         for (const char* const tenant : {R"("big")", R"("a")"}) {
             EXPECT_TRUE(uses_index(database, tenant)) << distance << tenant;
         }
-        EXPECT_EQ(uses_index(database, R"("t3")"), is_cold) << distance;
+        EXPECT_TRUE(uses_index(database, R"("t3")") || !is_cold) << distance;
         for (uint64_t round = 0; round < 3; ++round) {
             database.ask<reply::WriteReply>(deletion("a", 4000 + 300 * round, 200));
             put(database, 300 * round, 200);  // other vectors for the same tenants
@@ -129,8 +129,8 @@ TEST_F(Tenants, new_points_are_listed_in_the_background) {
     const auto list_files = [&] {
         return std::ranges::count_if(graph_files(), [](const std::string& file) {
             const std::string bytes = storage::read_bytes(file);
-            const size_t footer = bytes.find("GLS1");
-            return footer != std::string::npos && bytes.at(footer + 40) == 0;  // packed
+            const size_t footer = bytes.find("GCL1");
+            return footer != std::string::npos && bytes.at(footer + 28) != '\xFF';  // by tenant
         });
     };
     EXPECT_EQ(list_files(), 1);
@@ -213,7 +213,7 @@ TEST_F(Tenants, the_file_is_replaced_by_erasing_and_ends_with_the_option) {
     EXPECT_GT(graph_files().front(), before.back());
     index(database, false);
     database.run(R"({"optimize": {}})");
-    EXPECT_EQ(graph_files().size(), 2u) << "the graph, and lists without tenants";
+    EXPECT_EQ(graph_files().size(), 2u) << "the graph, and cells without tenants";
     EXPECT_FALSE(uses_index(database, R"("a")"));
 }
 

@@ -74,24 +74,6 @@ TEST(SearchKernels, make_tables_with_all_sums_of_four_values) {
     }
 }
 
-TEST(SearchKernels, gather_codes_like_a_plain_loop) {
-    constexpr size_t kBytes = 48;
-    std::mt19937_64 random(1);
-    std::vector<uint8_t> all(4000), wanted(kBytes * kNeighbourCount);
-    for (uint8_t& each : all) each = static_cast<uint8_t>(random());
-    const uint8_t* codes[kNeighbourCount];
-    for (size_t i = 0; i < kNeighbourCount; ++i) {
-        codes[i] = &all[static_cast<size_t>(random() % (all.size() - kBytes))];
-        for (size_t at = 0; at < kBytes; ++at)
-            wanted[at * kNeighbourCount + neighbour_byte(i)] = codes[i][at];
-    }
-    for (const SearchKernels* kernels : all_search_kernels()) {
-        std::vector<uint8_t> block(wanted.size());
-        kernels->gather(codes, kBytes, block.data());
-        EXPECT_EQ(block, wanted);
-    }
-}
-
 TEST(SearchKernels, insert_into_long_lists_in_order) {
     std::mt19937_64 random(2);
     for (size_t round = 0; round < 400; ++round) {
