@@ -64,6 +64,8 @@ usage: ./dev COMMAND [OPTION...]
                        compare searches, filters and written bytes while a collection grows
   bench large [--points N] [--memory MiB] [--peers faiss,lancedb] [--keep] [--out FILE.json]
                        compare imports and searches with vectors on disk and little memory
+  bench scale [--points N] [--memory MiB]
+                       measure the import, index, searches and updates of 100 million small vectors
   bench multi          compare searches of multi-vectors with Qdrant Edge
   bench tables         compare the import of a Parquet file with LanceDB, and measure its memory
   bench tenants [--points N] [--cold]
@@ -233,7 +235,7 @@ verb_bench() {
         shift
     fi
     [ "${1:-}" = -- ] && shift
-    if [[ $name =~ ^(application|archive|batches|cluster|data|deleting|encryption|large|live|multi|python|relevance|scaling|server|sqlite|streaming|tables|tenants|typos|url)$ ]]; then
+    if [[ $name =~ ^(application|archive|batches|cluster|data|deleting|encryption|large|live|multi|python|relevance|scale|scaling|server|sqlite|streaming|tables|tenants|typos|url)$ ]]; then
         "bench_$name" "$@"
         return
     fi
