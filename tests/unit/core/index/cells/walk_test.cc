@@ -289,18 +289,20 @@ TEST(Partitions, go_on_while_results_come_if_their_limits_are_too_low) {
 }
 
 TEST(Partitions, go_as_far_for_a_filter_that_passes_the_near_vectors_as_without_one) {
-    TestVectors vectors = make_vectors(graph_shape(48), 20'000, 4);
-    // One row in twenty lies in the topic of the queries.
-    const auto is_near = [](size_t row) { return row % 20 == 0 || row >= 20'000; };
-    World world(changed(std::move(vectors), [&](size_t i, std::span<float> values) {
-        values[0] += is_near(i) ? 12.0F : 0.0F;
-    }));
+    // The first half of the rows lies in the topic of the queries.
+    const auto is_near = [](size_t row) { return row < 20'000 || row >= 40'000; };
+    World world(changed(
+        make_vectors(graph_shape(8), 40'000, 4),
+        [&](size_t i, std::span<float> values) { values[0] += is_near(i) ? 100.0F : 0.0F; }));
     world.build();
-    world.recall(0.95F);
+    WalkCurve curve{.unit = 1e6F};
+    curve.limits.fill(6000);
+    world.index->set_curve(curve);
+    world.recall();
     const uint64_t without = world.compared;
     Rows topic(is_near);
-    EXPECT_GE(world.recall(0.95F, &topic), 0.95);
-    EXPECT_GE(world.compared, without * 9 / 10);
+    EXPECT_GE(world.recall(kDefaultRecall, &topic), 0.99);
+    EXPECT_GE(world.compared, without);
 }
 
 TEST(Partitions, split_where_new_vectors_crowd_and_keep_their_old_entries) {
