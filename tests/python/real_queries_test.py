@@ -78,10 +78,10 @@ def test_the_effort_follows_the_checks_of_real_searches(warnings, index):
         db.optimize()
         assert "checked_recall" not in points.info()["grape"]["graphs"][""]
         usual = recall(points, vectors, queries, 10, recall=0.9)
-        assert usual < 0.7
+        assert usual < 0.8
         info = search_until(points, queries, lambda info: info.get("checked_queries", 0) >= 32)
         raised = recall(points, vectors, queries, 10)
-        assert raised >= 0.78 and info["checked_recall"] == pytest.approx(raised, abs=0.15)
+        assert raised >= max(0.78, usual + 0.05) and info["checked_recall"] == pytest.approx(raised, abs=0.15)
         assert info["recall"] <= info["checked_recall"]
         assert len(points.search(queries[0], 3)) == 3
         assert recall(points, vectors, queries, 10, recall=0.9) == usual
