@@ -61,7 +61,8 @@ struct Costs {
     // of them.
     double selection(double results, double rows, double compared, double cells) const {
         const double visit = is_cold ? read : 60;
-        return start + compared * picked_code() + cells * 40 +
+        constexpr double kRanking = 3000;  // its set-up, whatever the number of cells is
+        return start + kRanking + compared * picked_code() + cells * 40 +
                visit * cells * compared / std::max(rows, 1.0) +
                std::min(doubts_per_result * results, rows / 8) * row();
     }

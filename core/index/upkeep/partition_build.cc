@@ -49,7 +49,8 @@ class PartitionBuild {
     const bool erases_;
     const IndexChoice choice_{host_.sizes, vector_};
     const bool ends_graph_ = choice_.is_graph_replaced();
-    // Few new vectors are left to the graph, which will soon have them.
+    // A build skips the new vectors of a graph while they are few, because the graph will soon
+    // have them.
     const bool takes_new_ = !choice_.parts.graph || erases_ || ends_graph_ ||
                             choice_.are_new_vectors_due(kUnindexedPercentIdle);
     const std::span<const CellSet::Part> parts_ = choice_.parts.partitions.parts();

@@ -91,7 +91,7 @@ class Tenants : public Graphs {
 TEST_F(Tenants, searches_stay_right_while_vectors_and_tenants_change) {
     for (const auto& [distance, memory] :
          {std::pair("Euclid", "cached"), {"Cosine", "cold"}, {"Dot", "cold"}}) {
-        // In memory, the codes of the graph are about as fast for the smallest tenants.
+        // In memory, the codes of the graph are faster for the smallest tenants.
         const bool is_cold = std::string_view(memory) == "cold";
         TestDatabase database(path() + distance, sizes_for_tenants());
         fill(database, distance, memory);
@@ -99,7 +99,7 @@ TEST_F(Tenants, searches_stay_right_while_vectors_and_tenants_change) {
         for (const char* const tenant : {R"("big")", R"("a")"}) {
             EXPECT_TRUE(uses_index(database, tenant)) << distance << tenant;
         }
-        EXPECT_TRUE(uses_index(database, R"("t3")") || !is_cold) << distance;
+        EXPECT_EQ(uses_index(database, R"("t3")"), is_cold) << distance;
         for (uint64_t round = 0; round < 3; ++round) {
             database.ask<reply::WriteReply>(deletion("a", 4000 + 300 * round, 200));
             put(database, 300 * round, 200);  // other vectors for the same tenants
