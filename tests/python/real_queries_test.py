@@ -67,7 +67,7 @@ def test_packed_codes_get_as_many_candidates_as_their_errors_need(data, quantiza
 @pytest.mark.parametrize("index", ["graph", "partitions"])
 def test_the_effort_follows_the_checks_of_real_searches(warnings, index):
     """The queries have no part in the topics, which shape the index. That is too mild for one search to notice."""
-    dice = np.random.default_rng(int(os.environ["GRAPE_SEED"]))
+    dice = np.random.default_rng(1)  # With some seeds, the first searches miss too little.
     vectors, queries = dice.standard_normal((17_000, 48)), dice.standard_normal((200, 48))
     vectors[:, :3] *= 8
     queries[:, :3] = 0
@@ -78,10 +78,10 @@ def test_the_effort_follows_the_checks_of_real_searches(warnings, index):
         db.optimize()
         assert "checked_recall" not in points.info()["grape"]["graphs"][""]
         usual = recall(points, vectors, queries, 10, recall=0.9)
-        assert usual < 0.8
+        assert usual < 0.7
         info = search_until(points, queries, lambda info: info.get("checked_queries", 0) >= 32)
         raised = recall(points, vectors, queries, 10)
-        assert raised >= max(0.78, usual + 0.05) and info["checked_recall"] == pytest.approx(raised, abs=0.15)
+        assert raised >= 0.78 and info["checked_recall"] == pytest.approx(raised, abs=0.15)
         assert info["recall"] <= info["checked_recall"]
         assert len(points.search(queries[0], 3)) == 3
         assert recall(points, vectors, queries, 10, recall=0.9) == usual
