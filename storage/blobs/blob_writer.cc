@@ -1,11 +1,12 @@
-// Writes blob files. A writer buffers 256 KiB of content, and keeps the 8-byte checksum of each
-// page in memory until finish() writes the page table. If append() has 256 KiB or more left to
-// write while the buffer is empty, it writes directly from the caller's memory, unless it has to
-// encrypt the bytes.
+// Writes blob files. A writer buffers one *step* of content, and keeps the 8-byte checksum of each
+// page in memory until finish() writes the page table. If append() has a whole step left to write
+// while the buffer is empty, it writes directly from the caller's memory, unless it has to encrypt
+// the bytes.
 #include <algorithm>
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/base/system/memory.h"
 #include "storage/blobs/blob_disk.h"
 
 namespace grape::storage::blobs {
@@ -17,9 +18,9 @@ using base::Status;
 
 constexpr size_t kBufferBytes = 256u << 10;
 static_assert(kBufferBytes % kBlobPageBytes == 0);
-// After each MiB, wait until the disk has the previous MiB, then start writing this one to the
-// disk. Otherwise the kernel would write a large file all at once, and the fsync of a small commit
-// could wait behind it for 10 ms or more.
+// After a MiB or a larger step, wait until the disk has the previous one, then start writing this
+// one to the disk. Otherwise the kernel would write a large file all at once, and the fsync of a
+// small commit could wait behind it for 10 ms or more.
 constexpr size_t kOnItsWayBytes = 1u << 20;
 static_assert(kOnItsWayBytes % kBlobPageBytes == 0);
 
@@ -42,6 +43,7 @@ class DiskBlobWriter final : public BlobWriter {
 
   private:
     Status usable() const;
+    size_t step_bytes() const;
     Status append_checked(Bytes bytes);
     // Writes whole pages after those already in the file.
     Status write_pages(Bytes pages);
@@ -86,14 +88,9 @@ Status DiskBlobWriter::write_pages(Bytes pages) {
         const uint64_t page = checksums_.size();
         checksums_.push_back(content_page_checksum(name_, page, rest.first(kBlobPageBytes)));
     }
-    while (!pages.empty()) {
-        const Bytes part = pages.first(std::min(pages.size(), kOnItsWayBytes));
-        GRAPE_TRY(file_.write_at(offset, part));
-        offset += part.size();
-        pages = pages.subspan(part.size());
-        GRAPE_TRY(send_on(offset));
-    }
-    return {};
+    if (pages.empty()) return {};
+    GRAPE_TRY(file_.write_at(offset, pages));
+    return send_on(offset + pages.size());
 }
 
 // Makes the kernel start writing to the disk if at least 1 MiB was added since the last time. `end`
@@ -118,18 +115,29 @@ Status DiskBlobWriter::flush() {
     return {};
 }
 
+// Some file systems keep what one call has written to a whole huge page in such a page. Searches of
+// the mapped file are then about a tenth faster.
+size_t DiskBlobWriter::step_bytes() const {
+    constexpr size_t kHuge = base::system::kHugePageBytes;
+    if (key_ || !sends_on_ || (name_.kind != BlobKind::vectors && name_.kind != BlobKind::graph))
+        return kBufferBytes;
+    const uint64_t offset = BlobLayout::page_offset(checksums_.size());
+    const size_t step = offset < kHuge ? kBufferBytes : kHuge;
+    return step - static_cast<size_t>(offset % step);
+}
+
 Status DiskBlobWriter::append_checked(Bytes bytes) {
     while (!bytes.empty()) {
-        if (!key_ && buffer_.empty() && bytes.size() >= kBufferBytes) {
-            const Bytes whole = bytes.first(bytes.size() / kBlobPageBytes * kBlobPageBytes);
-            GRAPE_TRY(write_pages(whole));
-            bytes = bytes.subspan(whole.size());
+        const size_t step = step_bytes();
+        const Bytes part = bytes.first(std::min(bytes.size(), step - buffer_.size()));
+        bytes = bytes.subspan(part.size());
+        if (!key_ && part.size() == step) {
+            GRAPE_TRY(write_pages(part));
             continue;
         }
-        const Bytes part = bytes.first(std::min(bytes.size(), kBufferBytes - buffer_.size()));
+        buffer_.reserve(step);
         buffer_.insert(buffer_.end(), part.begin(), part.end());
-        bytes = bytes.subspan(part.size());
-        if (buffer_.size() == kBufferBytes) GRAPE_TRY(flush());
+        if (buffer_.size() == step) GRAPE_TRY(flush());
     }
     return {};
 }
