@@ -4,6 +4,7 @@
 fuzz_gtest_dep = dependency('gtest')  # fuzz_filter uses test data from tests/unit/core/query
 fuzz_targets = {
   'fuzz_code_index': core_dep,
+  'fuzz_graph': core_dep,
   'fuzz_field_section': core_dep,
   'fuzz_filter': [core_dep, fuzz_gtest_dep],
   'fuzz_flatbuffers_request': core_dep,

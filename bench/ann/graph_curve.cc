@@ -3,10 +3,10 @@
 //
 //   usage: graph_curve SET [--folder DIR] [--rows N] [--queries N] [--threads N] [--ef N]...
 //                      [--build-ef N] [--in-links N] [--self N] [--unindexed N] [--packing N]
-//                      [--block-bytes N] [--seed N]
+//                      [--seed N]
 //
-// --packing is a value of vector::codes::Packing (core/vector/codes/packing.h). --block-bytes
-// limits the size of a node; 0 selects the compact layout. --ef 0 is the default of the graph.
+// --packing is a value of vector::codes::Packing (core/vector/codes/packing.h).
+// --ef 0 is the default of the graph.
 #include <ctime>
 
 #include <algorithm>
@@ -22,7 +22,6 @@
 #include "core/index/graph/connect.h"
 #include "core/index/graph/graph_builder.h"
 #include "core/index/graph/graph_search.h"
-#include "core/index/recall/format_choice.h"
 #include "core/index/vector_memory_segment.h"
 #include "core/vector/convert.h"
 #include "storage/blobs/blob_store.h"
@@ -115,12 +114,6 @@ std::shared_ptr<index::graph::GraphSegment> build(const Work& work, const Argume
     if (!builder.ok() || !(*builder)->run().ok()) std::exit(1);
     const uint64_t distances = (*builder)->progress().distances;
     index::graph::BuiltGraph graph = (*builder)->take();
-    index::recall::DistinctVectors distinct{
-        work.shape, {}, std::vector<uint32_t>(entries.size(), 1), read};
-    for (const index::VectorEntry& entry : entries) distinct.rows.push_back(entry.row);
-    const auto never = [] { return false; };
-    graph.neighbours = index::recall::choose_format(
-        graph, distinct, *index::recall::draw_sample(distinct, never), never);
     const double seconds = cpu_seconds() - start;
     uint64_t links = 0;
     for (uint32_t node = 0; node < entries.size(); ++node) {
@@ -131,8 +124,6 @@ std::shared_ptr<index::graph::GraphSegment> build(const Work& work, const Argume
                 1e6 * seconds / static_cast<double>(entries.size()),
                 static_cast<double>(distances) / static_cast<double>(entries.size()),
                 static_cast<double>(links) / static_cast<double>(entries.size()));
-    std::printf("  codes of neighbours: %u bits x %u dimensions; default ef %u\n",
-                graph.neighbours.bits, graph.neighbours.dims(graph.shape), graph.defaults.ef);
     static const auto blobs = storage::blobs::make_memory_blob_store();
     auto writer = blobs->create(1, storage::BlobKind::vectors);
     const auto location = index::graph::write_graph_section(**writer, graph);
@@ -282,7 +273,6 @@ Arguments parse(int count, char** words) {
         if (name == "--in-links") out.options.in_links = number;
         if (name == "--unindexed") out.unindexed = number;
         if (name == "--packing") out.options.packing = static_cast<vector::codes::Packing>(number);
-        if (name == "--block-bytes") out.options.block_bytes_max = number;
         if (name == "--seed") out.options.seed = number;
         if (name == "--self") out.self = number;
         if (name == "--ef") out.efforts.push_back(number);

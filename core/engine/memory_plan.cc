@@ -30,7 +30,6 @@ base::Result<MemoryPlan> MemoryPlan::make(uint64_t memory_bytes_max, snapshot::S
                                           storage::stores::StoreOptions& store) {
     MemoryPlan plan;
     const uint64_t usable_bytes = base::system::usable_machine().memory_bytes;
-    at_most(sizes.neighbour_codes_max, usable_bytes / 3);
     at_most(sizes.graph_bytes_max, usable_bytes / 2);
     at_most(sizes.partition_build_bytes_max, usable_bytes / 8);
     if (memory_bytes_max == 0) return plan;
@@ -46,7 +45,6 @@ base::Result<MemoryPlan> MemoryPlan::make(uint64_t memory_bytes_max, snapshot::S
     at_most(sizes.small_shard_bytes, part / 4);
     at_most(sizes.batch_bytes, part / 2);
     at_most(sizes.transaction_bytes_max, part);
-    at_most(sizes.neighbour_codes_max, part);
     at_most(sizes.graph_build_bytes_max, 3 * part);
     at_most(store.write_buffer_bytes, 3 * part / 4);
     at_most(store.block_cache_bytes, part);

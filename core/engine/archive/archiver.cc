@@ -134,8 +134,7 @@ Status Archiver::open_tier() {
     // Each step through a far graph would be a round of requests. And what cannot leave the disk
     // yet must be a small part of the limit.
     snapshot::Sizes& sizes = services_.sizes;
-    for (uint64_t* const size : {&sizes.graph_bytes_max, &sizes.neighbour_codes_max})
-        *size = std::min(*size, limit / 4);
+    sizes.graph_bytes_max = std::min(sizes.graph_bytes_max, limit / 4);
     for (uint64_t* const size : {&sizes.flush_vector_bytes, &sizes.log_file_bytes,
                                  &sizes.move_payload_bytes, &sizes.payload_file_bytes})
         *size = std::min(*size, limit / 16);

@@ -56,7 +56,7 @@ void EntryEncoder::encode(const Point& point, const uint8_t* centre, const uint8
     kernels.subtract(point.values.data(), centre, dim, rest);
     const float squares = space_.product(rest, rest);
     const float apart =
-        vector::codes::kNeighbourLevelDistance * std::sqrt(squares / static_cast<float>(dim));
+        vector::codes::kLevelDistance * std::sqrt(squares / static_cast<float>(dim));
     const int outer = bits == 2 ? 1 : 0;
     const float middle = bits == 2 ? 1.5F : 0.5F;
     for (size_t d = 0; d < dim; ++d) {
@@ -65,14 +65,8 @@ void EntryEncoder::encode(const Point& point, const uint8_t* centre, const uint8
         levels[d] = static_cast<float>(field) - middle;
         fields[d] = static_cast<uint8_t>(field);
     }
-    uint8_t* code = loose + sizeof(LooseEntry);
-    for (size_t first = 0; first < fields_.size(); first += 8) {
-        const auto eight = base::load_le<uint64_t>(fields + first);
-        for (uint32_t bit = 0; bit < bits; ++bit) {
-            *code++ = static_cast<uint8_t>(
-                (eight >> bit & 0x0101010101010101u) * 0x0102040810204080u >> 56);
-        }
-    }
+    uint8_t* const code = loose + sizeof(LooseEntry);
+    vector::codes::put_fields(fields, layout_.dim, bits, code);
     // The score of a zero vector is that of a point at the squared distance 2, not 1.
     LooseEntry head{item, point.is_zero ? squares + 1 : squares, 0};
     float a = head.squares, b = 0;
@@ -85,7 +79,7 @@ void EntryEncoder::encode(const Point& point, const uint8_t* centre, const uint8
         a -= b * space_.product(levels, rest);
     }
     if (point.is_clipped) head.spread = std::numeric_limits<float>::infinity();
-    base::store_le(code, upper_half_below(a) | std::bit_cast<uint32_t>(b));
+    base::store_le(code + layout_.code_bytes(), upper_half_below(a) | std::bit_cast<uint32_t>(b));
     std::memcpy(loose, &head, sizeof(head));
 }
 

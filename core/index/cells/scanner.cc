@@ -73,7 +73,6 @@ void Scanner::collect(std::vector<float>& out, float deviations) {
 
 // The kernel reads whole steps of codes, and finds zeros for the groups that do not exist.
 void Scanner::make_tables(const uint8_t* origin, Frame& frame) {
-    constexpr size_t kTableBytes = 32;
     const vector::codes::SearchKernels& kernels = vector::codes::search_kernels();
     const float* from = point_.values.data();
     if (!by_product_) {
@@ -81,8 +80,7 @@ void Scanner::make_tables(const uint8_t* origin, Frame& frame) {
         kernels.subtract(from, origin, rest_.size(), rest_.data());
         from = rest_.data();
     }
-    frame.tables.resize(kTableBytes * (vector::codes::neighbour_groups(space_.dim()) +
-                                       vector::codes::kEntryStepBytes));
+    frame.tables.resize(vector::codes::table_bytes(space_.dim()));
     float per_step = 0;
     frame.sum = kernels.scale_to_tables(from, space_.dim(), &per_step, frame.tables.data());
     frame.step = 1 / per_step;
@@ -101,13 +99,7 @@ void Scanner::use(const CodeList& list) {
     bits_ = list.layout.bits;
     entry_bytes_ = list.layout.entry_bytes();
     kernel_ = vector::codes::compare_entries(bits_);
-    const double offsets =
-        2.0 * vector::codes::kNeighbourOffset * vector::codes::neighbour_groups(space_.dim());
-    query_.tables = frame.tables.data();
-    query_.code_bytes = static_cast<uint32_t>(list.layout.code_bytes());
-    query_.per_sum = frame.step;
-    query_.shift =
-        static_cast<float>(double{frame.step} * ((1 << bits_) - 1) * (frame.sum / 2.0 + offsets));
+    query_.use_tables(frame.tables.data(), space_.dim(), bits_, frame.step, frame.sum);
 }
 
 // The margin is how much the product of the point with the levels of an entry is rarely off: from

@@ -44,11 +44,11 @@ struct Costs {
     // If a filter passes m of n rows, a graph search makes this many visits times n / m for each
     // candidate that it keeps.
     static double visits_per_candidate(const graph::GraphSegment& graph) {
-        return graph.uses_neighbour_codes() ? 1.4 : 14;
+        return graph.has_sketches() ? 1.4 : 14;
     }
     static double visit(const graph::GraphSegment& graph) {
-        if (graph.memory() == nullptr) return read;
-        return graph_code(graph) * (graph.uses_neighbour_codes() ? 12 : 4);
+        if (!graph.is_in_memory()) return read;
+        return graph_code(graph) * (graph.has_sketches() ? 12 : 4);
     }
 
     // A walk through cells of `size` entries, of which a `share` passes the filter.

@@ -24,7 +24,7 @@ Description describe_partitions(const cells::CellSet& partitions, float target) 
 }
 
 Description describe_graph(const graph::GraphSegment& graph, float target) {
-    Description out{graph.neighbours().bits != 0 ? "fast" : "compact", graph.codes_name(), "graph",
+    Description out{graph.has_sketches() ? "fast" : "compact", graph.codes_name(), "graph",
                     graph.blob().identity().size_bytes, graph.defaults().ef};
     if (graph.recall().steps.empty()) return out;
     if (const auto* const step = graph.step_for(target)) {

@@ -28,9 +28,13 @@ struct IndexLoad {
 Status IndexLoad::load_graph(const SegmentRecord& record) const {
     if (!settings.is_dense()) return Status::make_corrupt("only dense vectors have graphs");
     GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob, stored.open(record.blob));
-    GRAPE_ASSIGN(std::shared_ptr<graph::GraphSegment> segment,
-                 graph::GraphSegment::open(std::move(blob), {record.offset, record.length},
-                                           graph_shape(settings)));
+    const auto opened = graph::GraphSegment::open(std::move(blob), {record.offset, record.length},
+                                                  graph_shape(settings));
+    if (opened.status().code() == base::Code::unsupported) {
+        vectors.parts().has_old_records = true;
+        return {};
+    }
+    GRAPE_ASSIGN(std::shared_ptr<graph::GraphSegment> segment, opened);
     segment->set_recall(graph::RecallCurve::decode(record.recall));
     GraphState graph{std::move(segment), record.segment_id};
     GRAPE_TRY(mark_indexed(graph, vectors.all, stored.rows_high));

@@ -159,7 +159,7 @@ uint32_t Planner::ef() const {
     if (wish_.ef != 0 || !unchecked) return wish_.ef;
     // The recall was measured with a search that keeps more candidates for hard queries.
     const graph::GraphSegment& graph = *indexes_.graph;
-    const bool is_hard = graph.uses_neighbour_codes() && default_ef() > graph.defaults().ef;
+    const bool is_hard = graph.has_sketches() && default_ef() > graph.defaults().ef;
     return std::max(default_ef() * (is_hard ? 2 : 1), kUncheckedEfMin);
 }
 
@@ -167,7 +167,7 @@ uint32_t Planner::ef() const {
 double Planner::expected_visits() const {
     const double share =
         static_cast<double>(matching() + 1) / static_cast<double>(indexes_.current + 1);
-    const bool adapts = indexes_.graph->uses_neighbour_codes() && ef() == 0;
+    const bool adapts = indexes_.graph->has_sketches() && ef() == 0;
     const uint64_t candidates = adapts ? graph::ef_under_filter(kept(), wanted(), share) : kept();
     return static_cast<double>(candidates) * Costs::visits_per_candidate(*indexes_.graph) / share;
 }
@@ -259,7 +259,7 @@ double Planner::cost_of(Method way) const {
     if (!uses_graph()) return kImpossible;
     if (way == Method::graph)
         return expected_visits() * Costs::visit(*indexes_.graph) + cost_of_unindexed();
-    return indexes_.graph->memory() == nullptr
+    return !indexes_.graph->is_in_memory()
                ? kImpossible
                : rows * (Costs::found_node + Costs::graph_code(*indexes_.graph)) +
                      cost_of_unindexed();

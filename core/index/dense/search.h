@@ -4,7 +4,7 @@
 
 #include "core/index/dense/indexed_vectors.h"
 #include "core/index/field/bitset_cache.h"
-#include "core/index/packing/code_packer.h"
+#include "core/index/packing/code_use.h"
 
 namespace grape::index::dense {
 

@@ -12,10 +12,9 @@ namespace grape::index::dense {
 
 // The same for all collections of a database.
 struct Sizes {
-    uint64_t graph_vectors_min = 10'000;        // fewer vectors are scanned, without a graph
-    uint64_t neighbour_codes_max = UINT64_MAX;  // bytes of a graph; larger ones have no such codes
-    uint64_t partition_vectors_min = 16'384;    // fewer new vectors are not added to partitions
-    uint64_t draft_nodes_min = 65'536;          // a build with fewer new links saves no draft
+    uint64_t graph_vectors_min = 10'000;      // fewer vectors are scanned, without a graph
+    uint64_t partition_vectors_min = 16'384;  // fewer new vectors are not added to partitions
+    uint64_t draft_nodes_min = 65'536;        // a build with fewer new links saves no draft
     // If a graph needs more bytes, or its build more memory, partitions take its place.
     uint64_t graph_bytes_max = UINT64_MAX, graph_build_bytes_max = UINT64_MAX;
     uint64_t partition_build_bytes_max = 1u << 30;

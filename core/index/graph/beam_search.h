@@ -3,7 +3,7 @@
 // `Nodes` reads the graph:
 //   bool links(node, const uint8_t** links)          valid until the next call of links()
 //   bool codes(nodes, count, const uint8_t** codes)  valid until the next call of codes()
-//   uint32_t degree(), count()
+//   const BlockShape& shape()
 // If reading fails, these functions return false, and so does beam_search(); `Nodes` keeps the
 // error. beam_search() also returns false at a link to a node that does not exist, because the file
 // may be damaged. Not thread-safe: each search has its own `Nodes` and BeamScratch.
@@ -14,9 +14,11 @@
 #include <vector>
 
 #include "core/base/system/prefetch.h"
+#include "core/index/graph/frontier.h"
 #include "core/index/graph/graph_blocks.h"
 #include "core/index/graph/graph_pool.h"
-#include "core/index/graph/neighbour_codes.h"
+#include "core/index/graph/met_nodes.h"
+#include "core/index/graph/sketch_query.h"
 #include "core/index/stop_token.h"
 #include "core/vector/codes/code_distance.h"
 
@@ -27,19 +29,21 @@ inline constexpr uint32_t kDegreeMax = 128;
 // The buffers of one search, which the next search reuses.
 struct BeamScratch {
     CandidatePool pool;
-    Frontier frontier;  // of NeighbourSearch
     VisitedSet visited;
-    AlignedBytes code;             // of the query
-    AlignedBytes prepared;         // the query for packed codes, or a copy of a node's code
-    std::vector<uint64_t> starts;  // of the walks of NeighbourSearch
-    NeighbourEstimator neighbours;
+    AlignedBytes code;      // of the query
+    AlignedBytes prepared;  // the query for packed codes, or a copy of a node's code
     std::vector<float> floats;
-    std::vector<uint64_t>* expanded = nullptr;  // if set, beam_search() appends their entries
+    std::vector<uint64_t>* expanded = nullptr;  // if set, searches append their entries
+    // For SketchSearch:
+    Frontier frontier;
+    SketchQuery sketches;
+    MetNodes met;
+    std::vector<uint64_t> starts;
 
     size_t heap_bytes() const {
         return pool.heap_bytes() + frontier.heap_bytes() + visited.heap_bytes() + code.size() +
-               prepared.size() + neighbours.heap_bytes() + floats.capacity() * sizeof(float) +
-               starts.capacity() * sizeof(uint64_t);
+               prepared.size() + sketches.heap_bytes() + floats.capacity() * sizeof(float) +
+               met.heap_bytes() + starts.capacity() * sizeof(uint64_t);
     }
 };
 
@@ -50,63 +54,61 @@ struct BeamQuery {
     StopToken stop = {};
 };
 
-inline void prefetch_block(const uint8_t* block, size_t first, size_t end) {
-    for (size_t i = first; i < end; i += 64) base::system::prefetch(block + i);
-}
-
 // Reads nodes from memory that is already verified.
-struct MemoryNodes {
-    const uint8_t* base = nullptr;
-    BlockShape shape;
-    size_t stride = 0;
+class MemoryNodes {
+  public:
+    // Without sketches, `sketches` is null.
+    MemoryNodes(const uint8_t* blocks, const BlockShape& shape, const uint8_t* sketches = nullptr,
+                size_t sketch_bytes = 0)
+        : blocks_(blocks), sketches_(sketches), shape_(shape), sketch_bytes_(sketch_bytes) {}
 
-    MemoryNodes() = default;
-    MemoryNodes(const uint8_t* blocks, const BlockShape& block_shape)
-        : base(blocks), shape(block_shape), stride(block_shape.stride()) {}
-    uint32_t count() const { return shape.count; }
-    uint32_t degree() const { return shape.degree; }
+    const BlockShape& shape() const { return shape_; }
     bool links(uint32_t node, const uint8_t** out) const {
-        *out = base + stride * node + shape.links_at();
+        *out = blocks_ + stride_ * node + shape_.links_at();
         return true;
     }
     bool codes(const uint32_t* nodes, size_t size, const uint8_t** out) const {
-        for (size_t i = 0; i < size; ++i) out[i] = base + stride * nodes[i];
+        for (size_t i = 0; i < size; ++i) out[i] = blocks_ + stride_ * nodes[i];
         return true;
     }
-    bool block(uint32_t node, const uint8_t** out) const {
-        *out = base + stride * node;
+    bool block(uint32_t node, const uint8_t** out) const { return codes(&node, 1, out); }
+    bool sketches(std::span<const uint32_t> nodes, const uint8_t** out) const {
+        const uint8_t* const first = sketches_;
+        const size_t bytes = sketch_bytes_;
+#pragma GCC unroll 4
+        for (const uint32_t node : nodes) *out++ = first + bytes * node;
         return true;
     }
     void prefetch_links(uint32_t node) const {
-        const uint8_t* at = base + stride * node + shape.links_at();
+        const uint8_t* at = blocks_ + stride_ * node + shape_.links_at();
         base::system::prefetch(at);
         base::system::prefetch(at + 64);
     }
-    const uint8_t* address(uint32_t node) const { return base + stride * node; }
-    static base::Status status() { return {}; }
-};
+    void request_block(uint32_t node) const {
+        for (size_t at = 0; at < stride_; at += 64)
+            base::system::prefetch(blocks_ + stride_ * node + at);
+    }
+    void request_sketches(std::span<const uint32_t> nodes) const {
+        const size_t bytes = sketch_bytes_;
+        for (size_t at = 0; at < bytes; at += 64) {
+            const uint8_t* const first = sketches_ + at;
+            for (const uint32_t node : nodes) base::system::prefetch(first + bytes * node);
+        }
+    }
+    // Instead leaves that to the caller.
+    vector::codes::ScatteredEntries plan_sketches(std::span<const uint32_t> nodes) const {
+        return {sketches_, sketch_bytes_, nodes.data(), static_cast<uint32_t>(nodes.size())};
+    }
+    static base::Status status() {
+        return {};
+    }
 
-// Writes the unvisited neighbours of `node` to `fresh` and marks them as visited. Returns their
-// number, or -1 if reading failed or a link is out of range.
-template <typename Nodes>
-int fresh_links(Nodes& nodes, uint32_t node, VisitedSet& visited, uint32_t* fresh) {
-    const uint8_t* links = nullptr;
-    if (!nodes.links(node, &links)) return -1;
-    // The first loop has no branch that the CPU cannot predict. The second one finds a visited node
-    // only if a link is there twice.
-    int found = 0, size = 0;
-    for (uint32_t i = 0; i < nodes.degree(); ++i) {
-        const uint32_t link = link_at(links, i);
-        if (link == kNoNode) break;
-        if (link >= nodes.count()) return -1;
-        fresh[found] = link;
-        found += static_cast<int>(!visited.contains(link));
-    }
-    for (int i = 0; i < found; ++i) {
-        if (visited.visit(fresh[i])) fresh[size++] = fresh[i];
-    }
-    return size;
-}
+  private:
+    const uint8_t* const blocks_;
+    const uint8_t* const sketches_;
+    const BlockShape shape_;
+    const size_t stride_ = shape_.stride(), sketch_bytes_;
+};
 
 // Computes the distances of the nodes `fresh` and adds the nearest ones to the pool.
 // may_answer(node) tells whether a node may be a result. Returns false if reading failed.
@@ -153,7 +155,9 @@ bool beam_search(Nodes& nodes, const BeamQuery& query, std::span<const uint32_t>
         const uint64_t entry = scratch.pool.expand();
         if (entry == CandidatePool::kNoEntry) break;
         if (scratch.expanded != nullptr) scratch.expanded->push_back(entry);
-        const int size = fresh_links(nodes, CandidatePool::node_of(entry), scratch.visited, fresh);
+        const uint8_t* links = nullptr;
+        if (!nodes.links(CandidatePool::node_of(entry), &links)) return false;
+        const int size = scratch.visited.visit_links(links, nodes.shape().degree, fresh);
         if (size < 0) return false;
         *visits += static_cast<uint64_t>(size);
         const uint32_t next = scratch.pool.peek();

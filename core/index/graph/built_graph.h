@@ -6,13 +6,12 @@
 #include <algorithm>
 #include <cstring>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "core/index/graph/graph_header.h"
-#include "core/index/graph/projection.h"
 #include "core/index/packing/code_packer.h"
 #include "core/index/vector_segment.h"
-#include "storage/memory_block.h"
 
 namespace grape::index::graph {
 
@@ -29,28 +28,26 @@ struct BuiltGraph {
     Blocks blocks;                     // with more link slots than `degree`
     uint32_t degree = 0;               // maximum number of links per node
     std::vector<VectorEntry> entries;  // indexed by node
-    std::vector<uint32_t> entry_points;
+    Entrances entrances;
     std::vector<uint32_t> order;  // the nodes in the order of the file
-    NeighbourFormat neighbours;
-    std::vector<NeighbourFormat> formats;  // those that `neighbours` can be changed to
     SearchDefaults defaults;
     // Null if the codes in the file are not packed.
     std::unique_ptr<const packing::CodePacker> packer;
     std::vector<uint8_t> packed;  // the packed code of each node
-    // May be null if the codes of neighbours are not projected.
-    std::unique_ptr<const Projection> projection;
-    storage::MemoryBlock projected;   // the projected code of each node
+    std::optional<Sketcher> sketcher;
+    uint8_t* sketches = nullptr;      // by node, in the memory of `blocks`
     std::vector<uint32_t> originals;  // for each copy: the position of its original in `order`
 
     vector::codes::Packing packing() const {
         return packer == nullptr ? vector::codes::Packing::none : packer->packing();
     }
+    uint8_t* sketch(uint32_t node) const { return sketches + sketcher->format().bytes() * node; }
     void set_links(uint32_t node, std::span<const uint32_t> targets) {
         write_links(blocks.links(node), blocks.shape.degree, targets);
     }
     // Stores the weight that GraphShape::link_measure() needs after the code of a node.
     void weigh(uint32_t node) {
-        if (blocks.shape.neighbour_bytes == 0) return;
+        if (blocks.shape.weight_bytes == 0) return;
         const double weight = scale.link_weight(blocks.code(node));
         std::memcpy(blocks.code(node) + blocks.shape.code_bytes, &weight, sizeof(weight));
     }

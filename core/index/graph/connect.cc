@@ -114,9 +114,10 @@ void add_in_link(Blocks& blocks, uint32_t host, uint32_t node, uint32_t degree, 
 
 }  // namespace
 
-std::vector<uint32_t> spread_nodes(uint32_t count) {
+std::vector<uint32_t> spread_nodes(uint32_t count, uint32_t wanted) {
     const auto half_root = static_cast<uint32_t>(std::sqrt(static_cast<double>(count)) / 2);
-    const uint32_t size = std::min(count, std::clamp(half_root, kEntryPointsMin, kEntryPointsMax));
+    if (wanted == 0) wanted = std::clamp(half_root, kEntryPointsMin, kEntryPointsMax);
+    const uint32_t size = std::min(count, wanted);
     std::vector<uint32_t> out(size);
     for (uint32_t i = 0; i < size; ++i) {
         out[i] = static_cast<uint32_t>(uint64_t{i} * count / size);

@@ -8,8 +8,9 @@
 
 namespace grape::index::graph {
 
-// Returns entry points for a graph of `count` nodes, spread evenly over the node numbers.
-std::vector<uint32_t> spread_nodes(uint32_t count);
+// Returns entry points for a graph of `count` nodes, spread evenly over the node numbers. It
+// chooses their number unless some are `wanted`.
+std::vector<uint32_t> spread_nodes(uint32_t count, uint32_t wanted = 0);
 
 // Links the nodes that have the same code to a ring. Their distances cannot guide the choice of
 // links, so a search would otherwise reach only some of them.

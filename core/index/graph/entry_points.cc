@@ -109,7 +109,10 @@ base::Result<std::vector<uint32_t>> find_landmarks(const GraphShape& shape, cons
     uint32_t tries = 0;
     // Only the new nodes are in random order among themselves, so they get a search of their own.
     for (const auto& [first, end] : {std::pair{first_new, blocks.shape.count}, {0u, first_new}}) {
-        for (uint32_t node = first, misses = 0; node < end && misses < kMissesMax; ++node) {
+        for (uint32_t i = first, misses = 0; i < end && misses < kMissesMax; ++i) {
+            // The kept nodes are sorted by their cells. The factor is a prime.
+            const auto node =
+                i >= first_new ? i : static_cast<uint32_t>(uint64_t{i} * 2654435761u % end);
             if (survey.is_in_cluster(node)) continue;
             if (++tries > kClustersMax) break;
             GRAPE_TRY(measure_from(node));

@@ -1,8 +1,7 @@
 // Blocks: the nodes of a graph, with the same layout in memory and in files. Each node is one
 // block, and all blocks have the same size, a multiple of 64 bytes:
-//   code (graph_code.h) | codes of the neighbours (neighbour_codes.h) |
-//   links: u32 x degree, unused ones are kNoNode
-// Only files have codes of neighbours.
+//   code (graph_code.h) | links: u32 x degree, unused ones are kNoNode
+// A build may put a weight between them.
 // Not thread-safe: one owner may write. Several threads may read while no thread writes.
 #pragma once
 
@@ -23,9 +22,9 @@ struct BlockShape {
     uint32_t count = 0;   // number of nodes
     uint32_t degree = 0;  // link slots per node, a multiple of 16 to keep blocks aligned
     size_t code_bytes = 0;
-    size_t neighbour_bytes = 0;
+    size_t weight_bytes = 0;
 
-    size_t links_at() const { return code_bytes + neighbour_bytes; }
+    size_t links_at() const { return code_bytes + weight_bytes; }
     size_t stride() const { return links_at() + size_t{4} * degree; }
     size_t bytes() const { return stride() * count; }
 };

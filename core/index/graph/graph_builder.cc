@@ -5,7 +5,6 @@
 #include <numeric>
 
 #include "core/base/nomem.h"
-#include "core/index/graph/beam_search.h"
 #include "core/index/graph/connect.h"
 #include "core/index/graph/entry_points.h"
 #include "core/index/graph/graph_header.h"
@@ -13,8 +12,8 @@
 #include "core/index/graph/graph_segment.h"
 #include "core/index/graph/link_choice.h"
 #include "core/index/graph/link_filler.h"
-#include "core/index/graph/neighbour_codes.h"
 #include "core/index/graph/scale_training.h"
+#include "core/index/graph/sketch_search.h"
 #include "core/index/workers.h"
 
 namespace grape::index::graph {
@@ -39,7 +38,6 @@ namespace {
 
 constexpr uint32_t kFirstNodes = 256;  // size of the first batch, which compares all pairs of nodes
 constexpr uint32_t kBatchPart = 16;    // later batches are this part of the new nodes
-constexpr uint32_t kBatchMax = 2048;
 constexpr uint32_t kReadAtOnce = 256;
 constexpr uint32_t kThreadsMax = 64;
 constexpr uint32_t kEfMax = 10'000;
@@ -51,6 +49,11 @@ constexpr SearchDefaults kFastDefaults = {64, 0.3F};
 // selecting the best links again for each new one would cost more than searching longer lists.
 uint32_t growing_degree(uint32_t degree) {
     return (degree + degree / 2 + kDegreeStep - 1) / kDegreeStep * kDegreeStep;
+}
+
+// The nodes of a large batch are near enough to each other to share cached data.
+uint32_t batch_max(uint64_t nodes) {
+    return static_cast<uint32_t>(std::clamp<uint64_t>(nodes / kBatchPart, 2048, 16384));
 }
 
 // Returns a pseudo-random number for `value` (splitmix64 by S. Vigna, public domain).
@@ -77,15 +80,9 @@ Status check(const GraphShape& shape, const GraphBuildOptions& options, uint64_t
     return {};
 }
 
-std::vector<NeighbourFormat> possible_formats(const GraphShape& shape,
-                                              const GraphBuildOptions& options) {
-    if (options.packing != vector::codes::Packing::none) return {};
-    std::vector<NeighbourFormat> out = neighbour_formats(shape, options.degree);
-    std::erase_if(out, [&](NeighbourFormat format) {
-        const BlockShape block{1, options.degree, shape.code_bytes(), format.bytes(shape)};
-        return block.stride() > options.block_bytes_max;
-    });
-    return out;
+SketchFormat sketch_format(const GraphShape& shape, const GraphBuildOptions& options) {
+    return options.packing == vector::codes::Packing::none ? SketchFormat::of(shape)
+                                                           : SketchFormat();
 }
 
 // The room for BuiltGraph::weigh() in a block.
@@ -93,52 +90,35 @@ size_t weight_bytes(const GraphShape& shape) {
     return shape.distance == vector::Distance::dot ? vector::codes::kCodeLineBytes : 0;
 }
 
-// Returns 0 if no format needs a projection. Those that need one come first.
-uint32_t projected_dims(std::span<const NeighbourFormat> formats) {
-    return formats.empty() ? 0 : formats.front().projected_dims;
-}
-
 }  // namespace
 
 GraphBuilder::GraphBuilder(const GraphShape& shape, const GraphBuildOptions& options,
                            ReadVectors read)
-    : options_(options),
-      formats_(possible_formats(shape, options)),
-      read_(std::move(read)),
-      ef_(options.ef),
-      threads_(options.threads) {
+    : options_(options), read_(std::move(read)), ef_(options.ef), threads_(options.threads) {
     graph_.shape = shape;
     graph_.degree = options.degree;
 }
 
 GraphBuilder::~GraphBuilder() = default;
 
-bool GraphBuilder::has_fast_layout(const GraphShape& shape, const GraphBuildOptions& options) {
-    return !possible_formats(shape, options).empty();
-}
-
 GraphBuilder::Memory GraphBuilder::memory(const GraphShape& shape, const GraphBuildOptions& options,
                                           uint64_t count) {
-    const std::vector<NeighbourFormat> formats = possible_formats(shape, options);
-    const bool fills = !formats.empty();
+    const size_t sketch = sketch_format(shape, options).bytes();
     const uint64_t block =
-        shape.code_bytes() + weight_bytes(shape) + 4u * growing_degree(options.degree);
-    // For each node: its entry, its packed code, and 4 bytes each for node_of_ and for the parents
-    // and the order in connect_nodes().
+        shape.code_bytes() + weight_bytes(shape) + sketch + 4u * growing_degree(options.degree);
+    // For each node: its entry, its packed code, its place, and 4 bytes each for node_of_ and for
+    // the parents and the order in connect_nodes().
     const uint64_t node =
-        sizeof(VectorEntry) + 3 * sizeof(uint32_t) +
+        sizeof(VectorEntry) + 3 * sizeof(uint32_t) + sizeof(uint16_t) +
         (options.packing == vector::codes::Packing::none
              ? 0
              : packing::CodePacker::packed_bytes(options.packing, shape.code_bytes()));
     const uint64_t sample =
         uint64_t{scale_sample(shape, count)} * (shape.row_bytes() + 4u * shape.code_dims());
     const uint64_t worker =
-        count / 8 + (fills ? count : 0) + 128u * options.ef + 16u * shape.code_dims() + (1u << 20);
-    const uint32_t dims = projected_dims(formats);
-    const uint64_t projection =
-        dims == 0 ? 0 : Projection::training_bytes(shape, dims) + dims * count;
-    const uint64_t batch = uint64_t{kBatchMax} * options.degree * 8 * 2;
-    return {block * count, node * count + sample + projection + batch + worker * options.threads};
+        (sketch != 0 ? 2 : 1) * count + 128u * options.ef + 16u * shape.code_dims() + (1u << 20);
+    const uint64_t batch = uint64_t{batch_max(count)} * options.degree * 8 * 2;
+    return {block * count, node * count + sample + batch + worker * options.threads};
 }
 
 Result<std::unique_ptr<GraphBuilder>> GraphBuilder::create(const GraphShape& shape,
@@ -163,8 +143,10 @@ Result<std::unique_ptr<GraphBuilder>> GraphBuilder::create(const GraphShape& sha
     blocks.shape = {static_cast<uint32_t>(kept + entries.size()), growing_degree(options.degree),
                     shape.code_bytes(), weight_bytes(shape)};
     if (!scratch) scratch = storage::ScratchMemory::create_without_file;
-    GRAPE_ASSIGN(blocks.owner, scratch(blocks.shape.bytes()));
+    GRAPE_ASSIGN(blocks.owner, scratch(blocks.shape.bytes() +
+                                       sketch_format(shape, options).bytes() * blocks.shape.count));
     blocks.memory = blocks.owner->data();
+    out->graph_.sketches = blocks.memory + blocks.shape.bytes();
     out->place_new(std::move(entries));
     out->step_ = out->kept_ != 0 ? &GraphBuilder::reuse : &GraphBuilder::train;
     return out;
@@ -238,7 +220,30 @@ Status GraphBuilder::read_vectors() {
         graph_.set_links(node, {});
     }
     read_count_ += size;
-    if (read_count_ == count) step_ = &GraphBuilder::survey;
+    if (read_count_ == count) step_ = &GraphBuilder::sketch;
+    return {};
+}
+
+// All nodes get new cells, because the data may have drifted. That takes little time.
+Status GraphBuilder::sketch() {
+    if (sketch_format(graph_.shape, options_).bits != 0) {
+        const uint32_t count = graph_.blocks.shape.count, cells = Sketcher::cells_for(count);
+        GRAPE_ASSIGN(graph_.sketcher,
+                     Sketcher::train(graph_.scale, cells,
+                                     graph_.sample_codes(cells * Sketcher::sample_per_cell),
+                                     *workers_, *stop_));
+        places_.resize(count);
+        GRAPE_TRY(workers_->run(count, *stop_, [&](size_t item, size_t) {
+            const auto node = static_cast<uint32_t>(item);
+            places_[node] = graph_.sketcher->encode(graph_.blocks.code(node), graph_.sketch(node));
+        }));
+        graph_.defaults = kFastDefaults;
+        // Sketches estimate the distances of queries. With the dot product, these suit the choice
+        // of links only if all vectors have about the same length.
+        const CodeScale::Parameters& scale = graph_.scale.parameters();
+        searches_sketches_ = scale.query_norm >= 0.97F * scale.norm_max;
+    }
+    step_ = &GraphBuilder::survey;
     return {};
 }
 
@@ -249,19 +254,36 @@ Status GraphBuilder::survey() {
 }
 
 // Takes nodes that are spread over those below `spread_end`, and the landmarks below `end`.
-void GraphBuilder::choose_entry_points(uint32_t spread_end, uint32_t end) {
-    const std::vector<uint32_t> spread = spread_nodes(spread_end);
-    graph_.entry_points.clear();
+void GraphBuilder::choose_entry_points(uint32_t spread_end, uint32_t end, bool for_sketches) {
+    constexpr uint32_t kPerCell = 16;
+    const uint32_t cells = for_sketches ? graph_.sketcher->cells() : 0;
+    const std::vector<uint32_t> spread = spread_nodes(spread_end, kPerCell * cells);
+    Entrances& out = graph_.entrances = {};
     std::set_union(spread.begin(), spread.end(), landmarks_.begin(),
                    std::lower_bound(landmarks_.begin(), landmarks_.end(), end),
-                   std::back_inserter(graph_.entry_points));
+                   std::back_inserter(out.nodes));
+    if (!for_sketches) return;
+    sort_by_place(out.nodes);
+    out.ends.resize(cells);
+    for (const uint32_t node : out.nodes) ++out.ends[places_[node] >> 8];
+    std::partial_sum(out.ends.begin(), out.ends.end(), out.ends.begin());
+}
+
+void GraphBuilder::sort_by_place(std::vector<uint32_t>& nodes) const {
+    if (places_.empty()) return;
+    std::vector<uint32_t> starts(size_t{graph_.sketcher->cells()} << 8), sorted(nodes.size());
+    for (const uint32_t node : nodes) ++starts[places_[node]];
+    std::exclusive_scan(starts.begin(), starts.end(), starts.begin(), 0u);
+    for (const uint32_t node : nodes) sorted[starts[places_[node]]++] = node;
+    nodes = std::move(sorted);
 }
 
 uint32_t GraphBuilder::batch_end() const {
     const uint32_t count = graph_.blocks.shape.count;
     if (linked_ == 0) return std::min(count, kFirstNodes);
     // Nodes of one batch cannot find each other, and new nodes may be far from all kept ones.
-    return std::min(count, linked_ + std::clamp((linked_ - kept_) / kBatchPart, 16u, kBatchMax));
+    return std::min(count,
+                    linked_ + std::clamp((linked_ - kept_) / kBatchPart, 16u, batch_max(count)));
 }
 
 Status GraphBuilder::link_batch() {
@@ -270,10 +292,14 @@ Status GraphBuilder::link_batch() {
         step_ = &GraphBuilder::trim;
         return {};
     }
-    choose_entry_points(kept_ != 0 ? kept_ : std::min(first, kFirstNodes), first);
+    const uint32_t early = searches_sketches_ ? first : std::min(first, kFirstNodes);
+    choose_entry_points(kept_ != 0 ? kept_ : early, first, searches_sketches_);
+    std::vector<uint32_t> nodes(end - first);
+    std::iota(nodes.begin(), nodes.end(), first);
+    sort_by_place(nodes);
     for (const auto& each : scratch_) each->late_finds = 0;
-    GRAPE_TRY(workers_->run(end - first, *stop_, [&](size_t item, size_t worker) {
-        const auto node = static_cast<uint32_t>(first + item);
+    GRAPE_TRY(workers_->run(nodes.size(), *stop_, [&](size_t item, size_t worker) {
+        const uint32_t node = nodes[item];
         first == 0 ? link_first(end, node, worker) : link_node(node, worker);
     }));
     GRAPE_TRY(link_back(first, end));
@@ -306,7 +332,11 @@ void GraphBuilder::link_node(uint32_t node, size_t worker) {
     LinkScratch& scratch = *scratch_[worker];
     scratch.beam.visited.reset(graph_.blocks.shape.count);
     scratch.candidates.clear();
-    search_links(node, graph_.entry_points, ef_, scratch);
+    if (searches_sketches_) {
+        search_sketches(node, scratch);
+    } else {
+        search_links(node, graph_.entrances.nodes, ef_, scratch);
+    }
     // All expanded nodes are candidates. Those on the way give links that lead out of a cluster.
     std::vector<uint64_t>& candidates = scratch.candidates;
     const CandidatePool& pool = scratch.beam.pool;
@@ -323,6 +353,11 @@ void GraphBuilder::link_node(uint32_t node, size_t worker) {
             scratch.nodes.push_back(
                 static_cast<uint32_t>(i * linked_ / (kSearchesMore * kEntriesMore)));
         search_links(node, scratch.nodes, options_.ef - options_.ef / 3, scratch);
+    }
+    if (searches_sketches_ && graph_.shape.distance == vector::Distance::dot) {
+        scratch.nodes.resize(candidates.size());
+        std::ranges::transform(candidates, scratch.nodes.begin(), CandidatePool::node_of);
+        return choose_links(node, worker);
     }
     for (uint64_t& each : candidates)
         each = make_link(CandidatePool::distance_of(each), CandidatePool::node_of(each));
@@ -343,6 +378,26 @@ void GraphBuilder::search_links(uint32_t node, std::span<const uint32_t> entries
     progress_.distances.fetch_add(visits, std::memory_order_relaxed);
 }
 
+void GraphBuilder::search_sketches(uint32_t node, LinkScratch& scratch) {
+    const Blocks& blocks = graph_.blocks;
+    MemoryNodes nodes(blocks.memory, blocks.shape, graph_.sketches,
+                      graph_.sketcher->format().bytes());
+    AlignedBytes& code = scratch.beam.code;
+    code.resize(blocks.shape.code_bytes);
+    std::memcpy(code.data(), blocks.code(node), code.size());
+    graph_.sketcher->make_query(code.data());
+    const BeamQuery query{code.data(), code.size(),
+                          vector::codes::code_distances(graph_.shape.measure())};
+    // This search also visits nodes beyond its candidates, so it needs fewer of them.
+    const size_t ef = ef_ - ef_ * 2 / 5;
+    const StoppingRule rule{.ef = ef, .rank = ef, .is_fixed = true};
+    uint64_t visits = 0;
+    SketchSearch(nodes, query, rule, scratch.beam, [](uint32_t) {
+        return true;
+    }).run(*graph_.sketcher, graph_.entrances, &visits, UINT64_MAX);
+    progress_.distances.fetch_add(visits, std::memory_order_relaxed);
+}
+
 // If searches still find some of their ten nearest nodes in their second half, longer ones would
 // find more. The aim is one such node in ten searches. With the dot product, most nodes are never
 // results, so their links matter less.
@@ -354,7 +409,8 @@ void GraphBuilder::adapt_ef(uint32_t searches) {
     const bool is_dot = graph_.shape.distance == vector::Distance::dot;
     const uint32_t ef_max = options_.ef + options_.ef / (is_dot ? 10 : 1);
     if (late_finds > searches / 8) ef_ = std::min(ef_ + ef_ / 8, ef_max);
-    if (late_finds < searches / 12) ef_ = std::max(ef_ - ef_ / 8, options_.ef - options_.ef / 3);
+    const uint32_t ef_min = options_.ef - options_.ef / (searches_sketches_ ? 2 : 3);
+    if (late_finds < searches / 12) ef_ = std::max(ef_ - ef_ / 8, ef_min);
 }
 
 // Adds the reverse of each link of the nodes [first, end).
@@ -431,17 +487,18 @@ Status GraphBuilder::pack() {
 }
 
 Status GraphBuilder::connect() {
-    choose_entry_points(linked_, linked_);
+    choose_entry_points(linked_, linked_, graph_.sketcher.has_value());
     link_equal_codes(graph_.blocks, graph_.degree);
     add_in_links(graph_.blocks, graph_.degree, options_.in_links);
-    graph_.order = connect_nodes(graph_.blocks, graph_.degree, graph_.entry_points);
+    graph_.order = connect_nodes(graph_.blocks, graph_.degree, graph_.entrances.nodes);
+    sort_by_place(graph_.order);
     step_ = &GraphBuilder::fill;
     return {};
 }
 
 // Can be repeated until the gaps are closed.
 Status GraphBuilder::fill() {
-    if (!formats_.empty()) {
+    if (graph_.sketcher) {
         std::vector<std::unique_ptr<LinkFiller>> fillers(workers_->count());
         for (auto& filler : fillers) {
             filler = std::make_unique<LinkFiller>(graph_.blocks, graph_.shape.link_measure());
@@ -452,33 +509,6 @@ Status GraphBuilder::fill() {
         for (uint32_t node = 0; node < linked_; ++node) {
             LinkFiller::close_gap(graph_.blocks, node, graph_.degree);
         }
-    }
-    step_ = &GraphBuilder::project;
-    return {};
-}
-
-Status GraphBuilder::project() {
-    if (const uint32_t dims = projected_dims(formats_); dims != 0) {
-        GRAPE_ASSIGN(
-            graph_.projection,
-            Projection::train(graph_.shape, dims, graph_.sample_codes(Projection::sample_max),
-                              *workers_, *stop_));
-        GRAPE_TRY(graph_.projected.allocate(size_t{dims} * linked_));
-        GRAPE_TRY(workers_->run(linked_, *stop_, [&](size_t node, size_t worker) {
-            graph_.projection->apply(graph_.blocks.code(static_cast<uint32_t>(node)),
-                                     graph_.projected.data() + dims * node,
-                                     scratch_[worker]->beam.prepared);
-        }));
-    }
-    if (!formats_.empty()) {
-        // If it can, a large graph takes at most 1.25 times the bytes of its vectors as floats.
-        constexpr uint32_t kLargeNodesMin = 500'000;
-        GraphBuildOptions modest = options_;
-        modest.block_bytes_max = std::min(modest.block_bytes_max, uint64_t{5} * graph_.shape.dim);
-        if (linked_ >= kLargeNodesMin) graph_.formats = possible_formats(graph_.shape, modest);
-        if (graph_.formats.empty()) graph_.formats = formats_;
-        graph_.neighbours = graph_.formats.back();
-        graph_.defaults = kFastDefaults;
     }
     scratch_.clear();
     workers_.reset();
@@ -495,7 +525,7 @@ Status GraphBuilder::write_draft(storage::BlobWriter& out) {
     draft.blocks.shape = graph_.blocks.shape;
     draft.blocks.shape.count = linked_;
     draft.degree = graph_.blocks.shape.degree;
-    draft.entry_points = {0};
+    draft.entrances.nodes = {0};
     draft.order.resize(linked_);
     std::iota(draft.order.begin(), draft.order.end(), 0u);
     draft.blocks.memory = graph_.blocks.memory;

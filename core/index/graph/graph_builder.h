@@ -1,6 +1,6 @@
 // GraphBuilder: builds a graph over stored vectors, either from scratch or by adding new vectors to
-// an existing graph. It quantises all vectors to codes, links the nodes in batches, makes
-// every node reachable from the entry points, and prepares the codes of neighbours.
+// an existing graph. It quantises all vectors to codes and sketches, links the nodes in batches,
+// and makes every node reachable from the entry points.
 //
 // Invariants: the same input, options and seed give the same graph on every CPU and with any number
 // of threads. For this reason, the nodes of a batch search the graph as it was before the batch.
@@ -29,9 +29,6 @@ struct GraphBuildOptions {
     uint32_t threads = 1;
     uint64_t seed = 1;
     vector::codes::Packing packing = vector::codes::Packing::none;  // for the codes in the file
-    // The file contains codes of neighbours if a block is then at most this large. They make
-    // searches faster.
-    uint64_t block_bytes_max = UINT64_MAX;
     // Quantises the vectors of a new graph. If it is missing, the build trains one.
     std::optional<CodeScale> scale = std::nullopt;
 };
@@ -79,14 +76,12 @@ class GraphBuilder {
     BuiltGraph take();
 
     const GraphProgress& progress() const { return progress_; }
-    // The most memory that a build of `count` nodes needs, in bytes: for the blocks, and for
-    // everything else except what ReadVectors uses.
+    // The most memory that a build of `count` nodes needs, in bytes: for the blocks and sketches,
+    // and for everything else except what ReadVectors uses.
     struct Memory {
         uint64_t block_bytes = 0, other_bytes = 0;
     };
     static Memory memory(const GraphShape& shape, const GraphBuildOptions& options, uint64_t count);
-    // Whether the graph would get codes of neighbours.
-    static bool has_fast_layout(const GraphShape& shape, const GraphBuildOptions& options);
 
   private:
     // A part of the build. It sets step_ to the next one once it is complete.
@@ -98,13 +93,16 @@ class GraphBuilder {
     base::Status reuse();
     base::Status train();
     base::Status read_vectors();
+    base::Status sketch();
     base::Status survey();
-    void choose_entry_points(uint32_t spread_end, uint32_t end);
+    void choose_entry_points(uint32_t spread_end, uint32_t end, bool for_sketches);
+    void sort_by_place(std::vector<uint32_t>& nodes) const;
     base::Status link_batch();
     void link_first(uint32_t end, uint32_t node, size_t worker);
     void link_node(uint32_t node, size_t worker);
     void search_links(uint32_t node, std::span<const uint32_t> entries, uint32_t ef,
                       LinkScratch& scratch);
+    void search_sketches(uint32_t node, LinkScratch& scratch);
     void adapt_ef(uint32_t searches);
     void choose_links(uint32_t node, size_t worker);
     base::Status link_back(uint32_t first, uint32_t end);
@@ -113,13 +111,12 @@ class GraphBuilder {
     base::Status pack();
     base::Status connect();
     base::Status fill();
-    base::Status project();
     uint32_t batch_end() const;
 
     const GraphBuildOptions options_;
-    const std::vector<NeighbourFormat> formats_;  // the possible ones
     const ReadVectors read_;
     uint32_t ef_;
+    bool searches_sketches_ = false;
     uint32_t threads_, threads_started_ = 0;
     GraphReuse reuse_;
     BuiltGraph graph_;
@@ -128,6 +125,7 @@ class GraphBuilder {
     uint32_t linked_ = 0;                                // nodes that have their links
     uint32_t read_count_ = 0;                            // new entries quantised so far
     std::vector<uint32_t> node_of_;                      // by new entry
+    std::vector<uint16_t> places_;                       // by node; see Sketcher::encode()
     std::vector<uint32_t> landmarks_;                    // see entry_points.h
     std::vector<uint64_t> back_links_;                   // target << 32 | source
     std::vector<std::unique_ptr<LinkScratch>> scratch_;  // one for each worker

@@ -6,28 +6,25 @@
 #include <tuple>
 
 #include "core/base/bytes.h"
-#include "core/index/graph/projection.h"
 #include "core/index/packing/code_packer.h"
 
 namespace grape::index::graph {
 namespace {
 
 constexpr uint32_t kMagic = 0x31524747;  // "GGR1"
-constexpr uint32_t kVersion = 4, kVersionWithZeroNodes = 5, kVersionWithCopies = 6;
-constexpr uint32_t kVersionWithSketches = 7, kVersionWithRegions = 8;
-constexpr uint32_t kStoredEntryPointsMax = 4096;
+constexpr uint32_t kVersion = 9;
+constexpr uint32_t kStoredEntryPointsMax = 16384;
 constexpr uint32_t kDegreeMaxStored = 64;
 
-constexpr uint64_t align_up(uint64_t value) {
-    return (value + kGraphAlignment - 1) / kGraphAlignment * kGraphAlignment;
+constexpr uint64_t align_up(uint64_t value, uint64_t step = kGraphAlignment) {
+    return (value + step - 1) / step * step;
 }
 
-bool has_sane_neighbours(const GraphHeader& header) {
-    const auto [bits, projected] = header.neighbours;
-    if (bits == 0) return projected == 0;
-    return bits <= 2 && header.degree == vector::codes::kNeighbourCount && header.packing == 0 &&
-           projected % vector::codes::kCodeLineBytes == 0 && projected <= Projection::dims_max &&
-           projected < header.dim && std::isfinite(header.projection_factor);
+bool has_sane_sketches(const GraphHeader& header) {
+    const auto [dims, bits] = header.sketches;
+    if (bits == 0) return dims == 0 && header.cells == 0;
+    return bits <= 2 && dims != 0 && dims <= std::min(header.dim, SketchFormat::dims_max) &&
+           header.packing == 0 && header.cells != 0 && header.cells <= Sketcher::cells_max;
 }
 
 // The fields that follow the magic number and the version, in their order. Each has 32 bits.
@@ -35,10 +32,9 @@ template <typename Header>
 auto stored_fields(Header& header) {
     return std::tie(header.vector, header.datatype, header.distance, header.dim, header.code_bytes,
                     header.degree, header.count, header.entry_points, header.step, header.norm_max,
-                    header.query_norm, header.packing, header.neighbours.bits,
-                    header.neighbours.projected_dims, header.projection_factor, header.defaults.ef,
-                    header.defaults.slack, header.zero_nodes, header.copies, header.has_floats,
-                    header.sketch_rows, header.regions);
+                    header.query_norm, header.packing, header.sketches.bits, header.sketches.dims,
+                    header.cells, header.defaults.ef, header.defaults.slack, header.zero_nodes,
+                    header.copies, header.has_floats);
 }
 
 }  // namespace
@@ -93,29 +89,20 @@ RecallCurve RecallCurve::decode(std::string_view bytes) {
     return out;
 }
 
-// The oldest version that can describe the graph.
-uint32_t GraphHeader::version() const {
-    if (regions != 0) return kVersionWithRegions;
-    if (sketch_rows != 0) return kVersionWithSketches;
-    if (copies != 0 || has_floats != 0) return kVersionWithCopies;
-    return zero_nodes != 0 ? kVersionWithZeroNodes : kVersion;
-}
-
 bool GraphHeader::has_shape(const GraphShape& shape) const {
     return vector == shape.vector && datatype == static_cast<uint32_t>(shape.datatype) &&
            distance == static_cast<uint32_t>(shape.distance) && dim == shape.dim &&
-           code_bytes == shape.code_bytes() &&
-           (!shape.has_bits() || (has_floats | packing | neighbours.bits | sketch_rows) == 0);
+           code_bytes == shape.code_bytes() && (!shape.has_bits() || (has_floats | packing) == 0) &&
+           (sketches.bits == 0 || shape.measure() == vector::codes::CodeMeasure::squares);
 }
 
 bool GraphHeader::is_sane() const {
     return count > uint64_t{zero_nodes} + copies && has_floats <= 1 &&
-           (has_floats == 0 || (packing == 0 && neighbours.bits == 0)) &&
-           (sketch_rows == 0 || (packing == 0 && has_floats == 0)) &&
-           regions <= (sketch_rows == 0 ? 0 : 255) && count < kNoNode && entry_points > 0 &&
+           (has_floats == 0 || packing == 0) && count < kNoNode && entry_points > 0 &&
            entry_points <= kStoredEntryPointsMax && degree > 0 && degree <= kDegreeMaxStored &&
-           degree % kDegreeStep == 0 && packing <= vector::codes::kPackingMax &&
-           has_sane_neighbours(*this) && defaults.ef > 0 && defaults.ef <= SearchDefaults::ef_max &&
+           degree % kDegreeStep == 0 &&
+           (packing == 0 || (packing <= UINT8_MAX && has_bits(code_packing()))) &&
+           has_sane_sketches(*this) && defaults.ef > 0 && defaults.ef <= SearchDefaults::ef_max &&
            std::isfinite(defaults.slack) && defaults.slack >= 0;
 }
 
@@ -123,37 +110,25 @@ GraphLayout::GraphLayout(const GraphHeader& header, const GraphShape& shape) {
     const uint64_t count = header.count;
     const vector::codes::Packing packing = header.code_packing();
     block = {header.linked_nodes(), header.degree,
-             packing::CodePacker::packed_bytes(packing, shape.code_bytes()),
-             header.neighbours.bytes(shape)};
+             packing::CodePacker::packed_bytes(packing, shape.code_bytes())};
     centres = kGraphHeaderBytes;
     entry_points = centres + uint64_t{4} * shape.code_dims();
-    packer = entry_points + uint64_t{4} * header.entry_points;
+    entry_ends = entry_points + uint64_t{4} * header.entry_points;
+    packer = entry_ends + uint64_t{4} * header.cells;
     rows = align_up(packer + packing::CodePacker::parameter_bytes(packing, shape.code_bytes()));
     versions = align_up(rows + 4 * count);
     sorted = versions + 8 * count;
     originals = sorted + 4 * count;
-    projection = align_up(originals + 4 * uint64_t{header.copies});
-    roots = projection + Projection::stored_bytes(shape, header.neighbours.projected_dims);
-    root_count = header.neighbours.bits == 0
-                     ? 0
-                     : (header.entry_points + vector::codes::kNeighbourCount - 1) /
-                           vector::codes::kNeighbourCount;
-    blocks = roots + block.stride() * root_count;
-    // In version 5, zero nodes have blank blocks.
-    const uint64_t stored = header.version() == kVersionWithZeroNodes ? count : block.count;
-    codes = blocks + block.stride() * stored;
-    end = codes;
+    cells = align_up(originals + 4 * uint64_t{header.copies});
+    sketches = cells;
+    if (header.cells != 0)
+        sketches = align_up(cells + uint64_t{shape.code_bytes()} * header.cells, kSketchPageBytes);
+    blocks = align_up(sketches + uint64_t{header.sketches.bytes()} * block.count);
+    end = codes = blocks + uint64_t{block.stride()} * block.count;
     if (packing != vector::codes::Packing::none) {
         codes = align_up(codes);
-        end = codes + shape.code_bytes() * stored;
+        end = codes + uint64_t{shape.code_bytes()} * block.count;
     }
-    if (header.sketch_rows != 0) {
-        const uint64_t record =
-            align_up(12 + shape.code_bytes() / (shape.code_bytes() >= 256 ? 8 : 4));
-        end = align_up(end) + shape.code_bytes() + record * header.sketch_rows;
-    }
-    if (header.regions != 0)
-        end += uint64_t{shape.code_bytes()} * header.regions + header.sketch_rows;
 }
 
 std::string encode_header(const GraphHeader& header) {
@@ -161,21 +136,24 @@ std::string encode_header(const GraphHeader& header) {
     const auto append = [&out](auto... fields) {
         (base::append_le(out, std::bit_cast<uint32_t>(fields)), ...);
     };
-    append(kMagic, header.version());
+    append(kMagic, kVersion);
     std::apply(append, stored_fields(header));
     out.resize(kGraphHeaderBytes, '\0');
     return out;
 }
 
-bool decode_header(base::Bytes bytes, GraphHeader* header) {
+base::Result<GraphHeader> decode_header(base::Bytes bytes) {
     base::ByteReader in(base::as_text(bytes));
-    if (in.le<uint32_t>() != kMagic) return false;
-    const auto version = in.le<uint32_t>();
+    const auto magic = in.le<uint32_t>(), version = in.le<uint32_t>();
+    if (magic == kMagic && version >= 4 && version < kVersion)
+        return base::Status::make_unsupported("the graph is of an earlier version");
+    GraphHeader header;
     const auto read = [&in]<typename Field>(Field& field) {
         field = std::bit_cast<Field>(in.le<uint32_t>());
     };
-    std::apply([&read](auto&... fields) { (read(fields), ...); }, stored_fields(*header));
-    return in.ok() && version == header->version();
+    std::apply([&read](auto&... fields) { (read(fields), ...); }, stored_fields(header));
+    if (in.ok() && magic == kMagic && version == kVersion) return header;
+    return base::Status::make_corrupt("not a graph");
 }
 
 }  // namespace grape::index::graph

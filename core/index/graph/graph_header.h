@@ -9,13 +9,14 @@
 
 #include "core/index/graph/graph_blocks.h"
 #include "core/index/graph/graph_code.h"
-#include "core/index/graph/neighbour_codes.h"
+#include "core/index/graph/sketcher.h"
 #include "core/vector/codes/packing.h"
 
 namespace grape::index::graph {
 
 inline constexpr size_t kGraphHeaderBytes = 128;
 inline constexpr size_t kGraphAlignment = 64;
+inline constexpr size_t kSketchPageBytes = 4096;
 inline constexpr uint32_t kDegreeStep = 16;  // degrees are multiples of this
 
 // The smallest default `ef` of a graph, and the stopping rule for it.
@@ -40,7 +41,7 @@ struct RecallCurve {
         }
     };
     std::vector<Step> steps;  // by ascending `ef`; empty if the graph was not measured
-    // Whether searches must use neither packed codes nor codes of neighbours.
+    // Whether searches must not use packed codes.
     bool needs_full_codes = false;
 
     // Returns the first step that reaches `target`, or null if only a scan does. 0 stands for the
@@ -58,15 +59,12 @@ struct GraphHeader {
     uint32_t code_bytes = 0, degree = 0, count = 0, entry_points = 0;
     float step = 0, norm_max = 0, query_norm = 0;
     uint32_t packing = 0;
-    NeighbourFormat neighbours;
-    float projection_factor = 0;
+    SketchFormat sketches;
+    uint32_t cells = 0;
     SearchDefaults defaults;
     uint32_t zero_nodes = 0, copies = 0;  // included in `count`
     uint32_t has_floats = 0;
-    // Version 0.4 has appended a sketch for each row, and regions. They are not used.
-    uint32_t sketch_rows = 0, regions = 0;
 
-    uint32_t version() const;
     uint32_t linked_nodes() const { return count - zero_nodes - copies; }
     bool has_shape(const GraphShape& shape) const;
     // Whether all counts are within their limits. GraphLayout cannot overflow then.
@@ -79,14 +77,13 @@ struct GraphHeader {
 // Offsets of the parts, in bytes from the start of the section.
 struct GraphLayout {
     BlockShape block;
-    uint64_t centres, entry_points, packer, rows, versions, sorted, originals, projection, roots,
-        blocks, codes, end;
-    uint32_t root_count;
+    uint64_t centres, entry_points, entry_ends, packer, rows, versions, sorted, originals, cells,
+        sketches, blocks, codes, end;
     GraphLayout(const GraphHeader& header, const GraphShape& shape);
 };
 
 std::string encode_header(const GraphHeader& header);
-// Returns false if the magic number or the version is wrong, or if `bytes` is too short.
-bool decode_header(base::Bytes bytes, GraphHeader* header);
+// Returns Code::unsupported for a graph of an earlier version, and Code::corrupt for other bytes.
+base::Result<GraphHeader> decode_header(base::Bytes bytes);
 
 }  // namespace grape::index::graph

@@ -1,4 +1,4 @@
-// CachedNodes and ColdNodes: read the nodes of a GraphSegment for beam_search() in beam_search.h.
+// CachedNodes and ColdNodes: read the nodes of a GraphSegment for beam_search() and SketchSearch.
 // CachedNodes reads a mapped file and verifies its checksums at first use; ColdNodes reads each
 // block from the file. MemoryNodes in beam_search.h reads memory that is already verified.
 // Not thread-safe: each object belongs to one search.
@@ -12,56 +12,56 @@
 
 namespace grape::index::graph {
 
-class CachedNodes {
+class CachedNodes : public MemoryNodes {
   public:
     explicit CachedNodes(const GraphSegment& segment)
-        : segment_(segment), memory_(segment.memory(), segment.block_shape()) {}
+        : MemoryNodes(segment.blocks().memory(), segment.block_shape(), segment.sketches().memory(),
+                      segment.sketches().stride()),
+          segment_(segment) {}
 
-    uint32_t count() const { return memory_.count(); }
-    uint32_t degree() const { return memory_.degree(); }
     bool links(uint32_t node, const uint8_t** out) {
-        return check(node) && memory_.links(node, out);
+        return check(segment_.blocks(), {&node, 1}) && MemoryNodes::links(node, out);
     }
     bool codes(const uint32_t* nodes, size_t size, const uint8_t** out) {
-        for (size_t i = 0; i < size; ++i) {
-            if (!check(nodes[i])) return false;
-        }
-        return memory_.codes(nodes, size, out);
+        return check(segment_.blocks(), {nodes, size}) && MemoryNodes::codes(nodes, size, out);
     }
-    bool block(uint32_t node, const uint8_t** out) {
-        return check(node) && memory_.block(node, out);
+    bool block(uint32_t node, const uint8_t** out) { return codes(&node, 1, out); }
+    bool sketches(std::span<const uint32_t> nodes, const uint8_t** out) {
+        return check(segment_.sketches(), nodes) && MemoryNodes::sketches(nodes, out);
     }
-    void prefetch_links(uint32_t) const {}
-    const uint8_t* address(uint32_t node) const { return memory_.address(node); }
     const base::Status& status() const { return status_; }
 
   private:
-    bool check(uint32_t node) {
-        const uint32_t piece = segment_.piece_of(node);
-        if (segment_.is_checked(piece)) return true;
-        status_ = segment_.check_piece(piece);
-        return status_.ok();
+    bool check(const NodeArray& array, std::span<const uint32_t> nodes) {
+        if (array.all_checked()) return true;
+        for (const uint32_t node : nodes) {
+            if (array.is_checked(node)) continue;
+            status_ = array.check(node);
+            if (!status_.ok()) return false;
+        }
+        return true;
     }
 
     const GraphSegment& segment_;
-    MemoryNodes memory_;
     base::Status status_;
 };
 
 // Reads one block at a time and copies codes to aligned memory, which the distance kernels require.
-// With `unpacked`, it reads codes that are not packed, even if those in the blocks are.
+// With `unpacked`, it reads codes that are not packed, even if those in the blocks are. A disk
+// serves many reads at once, so it gets the requests of a search.
 class ColdNodes {
   public:
     ColdNodes(const GraphSegment& segment, bool unpacked)
         : segment_(segment),
-          unpacked_(unpacked),
-          code_bytes_(unpacked ? segment.shape().code_bytes() : segment.block_shape().code_bytes) {}
+          codes_(unpacked ? segment.codes() : segment.blocks()),
+          code_bytes_(unpacked ? segment.shape().code_bytes() : segment.block_shape().code_bytes),
+          page_shift_(std::countr_zero(kSketchPageBytes) -
+                      std::countr_zero(segment.sketches().stride() | kSketchPageBytes)) {}
 
-    uint32_t count() const { return segment_.linked_nodes(); }
-    uint32_t degree() const { return segment_.block_shape().degree; }
+    const BlockShape& shape() const { return segment_.block_shape(); }
     bool links(uint32_t node, const uint8_t** out) {
-        if (!read(node)) return false;
-        *out = view_.bytes().data() + segment_.block_shape().links_at();
+        if (!read(segment_.blocks(), node, 1, view_)) return false;
+        *out = view_.bytes().data() + shape().links_at();
         return true;
     }
     bool codes(const uint32_t* nodes, size_t size, const uint8_t** out) {
@@ -69,10 +69,10 @@ class ColdNodes {
         const size_t apart = vector::codes::line_up(code_bytes_);
         buffer_.resize(size * apart + vector::codes::kCodeLineBytes);
         for (const uint32_t node : std::span(nodes, size > 1 && waits_for_disk() ? size : 0))
-            unpacked_ ? segment_.announce_code(node) : segment_.announce_block(node);
+            codes_.announce(node, 1);
         uint8_t* at = buffer_.data();
         for (size_t i = 0; i < size; ++i, at += apart) {
-            if (!(unpacked_ ? read_code(nodes[i]) : read(nodes[i]))) return false;
+            if (!read(codes_, nodes[i], 1, view_)) return false;
             std::memcpy(at, view_.bytes().data(), code_bytes_);
             out[i] = at;
         }
@@ -80,54 +80,72 @@ class ColdNodes {
     }
     // Copies the block to aligned memory, too.
     bool block(uint32_t node, const uint8_t** out) {
-        if (!read(node)) return false;
+        if (!read(segment_.blocks(), node, 1, view_)) return false;
         buffer_.resize(view_.bytes().size());
         std::memcpy(buffer_.data(), view_.bytes().data(), view_.bytes().size());
         *out = buffer_.data();
         return true;
     }
-    bool waits_for_disk() const { return segment_.blob().waits_for_disk(); }
-    // A disk serves many reads at once, so a NeighbourSearch requests its `next` node, and those of
-    // its frontier that are nearer than `limit`. In the first steps, most of these would be wasted.
-    void announce(uint32_t next, const BeamScratch& scratch, uint32_t limit, uint64_t visits) {
-        constexpr uint64_t kAheadMax = 8, kVisitsPerAhead = 4;
-        if (!waits_for_disk()) return;
-        if (next != kNoNode) announce_once(next);
-        const auto ahead = static_cast<size_t>(std::min(kAheadMax, visits / kVisitsPerAhead));
-        scratch.frontier.each_nearest(ahead, limit, [&](uint32_t node) {
-            if (!scratch.visited.contains(node)) announce_once(node);
-        });
+    bool sketches(std::span<const uint32_t> nodes, const uint8_t** out) {
+        const size_t bytes = segment_.sketches().stride();
+        replaced_.clear();
+        for (const uint32_t node : nodes) {
+            const uint32_t first = node >> page_shift_ << page_shift_;
+            Page& page = pages_[(node >> page_shift_) % pages_.size()];
+            if (page.first != first) {
+                if (page.first != kNoNode) replaced_.push_back(std::move(page.view));
+                if (!read(segment_.sketches(), first, page_size(first), page.view)) return false;
+                page.first = first;
+            }
+            *out = page.view.bytes().data() + bytes * (node - first);
+            base::system::prefetch(*out++);
+        }
+        return true;
+    }
+    void request_block(uint32_t node) const {
+        if (waits_for_disk()) segment_.blocks().announce(node, 1);
+    }
+    void request_sketches(std::span<const uint32_t> nodes) {
+        for (const uint32_t node : nodes.first(waits_for_disk() ? nodes.size() : 0)) {
+            const uint32_t first = node >> page_shift_ << page_shift_;
+            if (std::exchange(pages_[(node >> page_shift_) % pages_.size()].announced, first) !=
+                first)
+                segment_.sketches().announce(first, page_size(first));
+        }
+    }
+    vector::codes::ScatteredEntries plan_sketches(std::span<const uint32_t> nodes) {
+        request_sketches(nodes);
+        return {};
     }
     void prefetch_links(uint32_t) const {}
-    const uint8_t* address(uint32_t) const { return nullptr; }
     const base::Status& status() const { return status_; }
 
   private:
-    void announce_once(uint32_t node) {
-        if (std::ranges::count(announced_, node + 1) != 0) return;
-        announced_[announcements_++ % announced_.size()] = node + 1;
-        segment_.announce_block(node);
+    // Near nodes share pages of sketches, so a search keeps the last ones.
+    struct Page {
+        uint32_t first = kNoNode, announced = kNoNode;  // nodes
+        storage::BlobView view;
+    };
+
+    bool waits_for_disk() const { return segment_.blob().waits_for_disk(); }
+    uint32_t page_size(uint32_t first) const {
+        return std::min(1u << page_shift_, shape().count - first);
     }
-    bool read(uint32_t node) {
-        auto view = segment_.blocks(node, 1);
-        status_ = view.status();
-        if (view.ok()) view_ = std::move(view).value();
-        return status_.ok();
-    }
-    bool read_code(uint32_t node) {
-        auto codes = segment_.codes(node, 1);
-        status_ = codes.status();
-        if (codes.ok()) view_ = std::move(codes->view);
-        return status_.ok();
+    bool read(const NodeArray& array, uint32_t first, uint32_t count, storage::BlobView& out) {
+        auto view = array.read(first, count);
+        if (!view.ok()) status_ = view.status();
+        if (view.ok()) out = std::move(*view);
+        return view.ok();
     }
 
     const GraphSegment& segment_;
-    const bool unpacked_;
+    const NodeArray& codes_;
     const size_t code_bytes_;
+    const int page_shift_;
     storage::BlobView view_;
     AlignedBytes buffer_;
-    std::array<uint32_t, 32> announced_{};  // the last ones, plus one
-    size_t announcements_ = 0;
+    std::array<Page, 256> pages_;
+    std::vector<storage::BlobView> replaced_;  // by the last call of sketches()
     base::Status status_;
 };
 

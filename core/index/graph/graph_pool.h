@@ -1,22 +1,16 @@
-// CandidatePool and Frontier: the state of one graph search. The pool holds the nearest
-// nodes found so far in a sorted array.
+// CandidatePool: the nearest nodes that one graph search has found so far, in a sorted array.
 //
 // A pool entry is one number, distance << 34 | node << 2 | flags, so that entries sort by distance
 // and then by node. Deleted nodes and nodes that fail the filter are flagged as excluded: the
 // search continues through them, but they are never results. Distances must be less than 2^30.
 //
 // Invariants: the pool is sorted and holds at most `capacity` nodes that are not excluded.
-// Not thread-safe: all belong to one search.
+// Not thread-safe: belongs to one search.
 #pragma once
 
 #include <algorithm>
-#include <bit>
 #include <cstdint>
-#include <span>
 #include <vector>
-
-#include "core/index/graph/visited_set.h"
-#include "core/vector/codes/code_distance.h"
 
 namespace grape::index::graph {
 
@@ -41,6 +35,9 @@ class CandidatePool {
   public:
     static constexpr uint32_t kNone = UINT32_MAX;
     static constexpr uint64_t kNoEntry = UINT64_MAX;
+    static uint64_t entry_of(uint32_t distance, uint32_t node) {
+        return uint64_t{distance} << 34 | uint64_t{node} << 2;
+    }
     static uint32_t node_of(uint64_t entry) { return static_cast<uint32_t>(entry >> 2); }
     static uint32_t distance_of(uint64_t entry) { return static_cast<uint32_t>(entry >> 34); }
 
@@ -56,8 +53,7 @@ class CandidatePool {
     }
     void insert(uint32_t distance, uint32_t node, bool may_answer) {
         if (distance >= bound()) return;
-        const uint64_t entry =
-            uint64_t{distance} << 34 | uint64_t{node} << 2 | (may_answer ? 0 : kExcluded);
+        const uint64_t entry = entry_of(distance, node) | (may_answer ? 0 : kExcluded);
         entries_.push_back(entry);
         const uint64_t* const position = insert_sorted(entries_.data(), &entries_.back(), entry);
         next_ = std::min(next_, static_cast<size_t>(position - entries_.data()));
@@ -108,65 +104,6 @@ class CandidatePool {
 
     std::vector<uint64_t> entries_;
     size_t capacity_ = 0, answers_ = 0, next_ = 0;
-};
-
-// The nodes that a search may expand next, sorted by estimated distance. A node may be in it
-// several times.
-class Frontier {
-  public:
-    // A double, because all CPUs have a vector minimum for it. The offset avoids denormals and NaN.
-    static double entry(uint32_t distance, uint32_t node) {
-        return std::bit_cast<double>(uint64_t{distance + kOffset} << 32 | node);
-    }
-
-    void clear() { first_ = end_ = 0; }
-    // The smallest distance, or UINT32_MAX if the frontier is empty.
-    uint32_t nearest() const { return first_ == end_ ? UINT32_MAX : distance_at(first_); }
-    uint32_t pop() { return static_cast<uint32_t>(std::bit_cast<uint64_t>(entries_[first_++])); }
-    // Calls visit(node) for up to `count` of the nearest entries that are nearer than `limit`.
-    template <typename Visit>
-    void each_nearest(size_t count, uint32_t limit, Visit visit) const {
-        for (size_t i = first_; i < std::min(end_, first_ + count) && distance_at(i) < limit; ++i)
-            visit(static_cast<uint32_t>(std::bit_cast<uint64_t>(entries_[i])));
-    }
-    // Entries that are further away are not worth adding: nearer ones would soon displace them.
-    uint32_t bound(size_t size_max) const {
-        return end_ - first_ < size_max * 2 / 3 ? UINT32_MAX : distance_at(end_ - 1);
-    }
-    // Adds the entries and keeps the nearest `size_max`, which must not decrease during a search.
-    void add(std::span<const double> entries, size_t size_max) {
-        constexpr size_t kShort = 16, kLong = 32;  // the sizes that have kernels
-        constexpr size_t kPassedMax = 256;         // a pass through a longer list takes too long
-        if (entries.empty()) return;
-        if (const size_t room = first_ + size_max + 2 * kLong; entries_.size() < room)
-            entries_.resize(2 * room);
-        double* const first = entries_.data() + first_;
-        size_t size = end_ - first_;
-        if (size_max <= kLong) {
-            kernels_->insert[size_max > kShort ? 1 : 0](first, size, entries.data(),
-                                                        entries.size());
-            size = std::min(size + entries.size(), size_max);
-        } else if (kernels_->insert_long != nullptr && size <= kPassedMax) {
-            kernels_->insert_long(first, size, entries.data(), entries.size());
-            size = std::min(size + entries.size(), size_max);
-        } else {
-            for (const double each : entries) {
-                insert_sorted(first, first + size, each);
-                size = std::min(size + 1, size_max);
-            }
-        }
-        end_ = first_ + size;
-    }
-    size_t heap_bytes() const { return entries_.capacity() * sizeof(double); }
-
-  private:
-    static constexpr uint32_t kOffset = 1u << 29;
-    uint32_t distance_at(size_t index) const {
-        return static_cast<uint32_t>(std::bit_cast<uint64_t>(entries_[index]) >> 32) - kOffset;
-    }
-    const vector::codes::SearchKernels* kernels_ = &vector::codes::search_kernels();
-    std::vector<double> entries_;
-    size_t first_ = 0, end_ = 0;
 };
 
 }  // namespace grape::index::graph

@@ -64,14 +64,15 @@ Status Loader::copy() {
 Status Loader::copy_piece(uint32_t first, uint32_t count) {
     std::vector<VectorEntry> entries(count);
     GRAPE_TRY(old_.entries(first, entries));
-    GRAPE_ASSIGN(const storage::BlobView view, old_.blocks(first, count));
-    GRAPE_ASSIGN(const CodesView codes, old_.codes(first, count));
+    GRAPE_ASSIGN(const storage::BlobView view, old_.blocks().read(first, count));
+    GRAPE_ASSIGN(const storage::BlobView codes, old_.codes().read(first, count));
     std::vector<uint32_t> targets, lost;
     for (uint32_t i = 0; i < count; ++i) {
         const uint32_t node = new_of_[first + i];
         if (node == kNoNode) continue;
         const uint8_t* block = view.bytes().data() + old_.block_shape().stride() * i;
-        std::memcpy(graph_.blocks.code(node), codes.at(i), graph_.blocks.shape.code_bytes);
+        std::memcpy(graph_.blocks.code(node), codes.bytes().data() + old_.codes().stride() * i,
+                    graph_.blocks.shape.code_bytes);
         graph_.weigh(node);
         graph_.entries[node] = entries[i];
         targets.clear();
@@ -106,10 +107,10 @@ Status Loader::link_node(uint32_t old_node, uint32_t node, Relinker& own) {
     std::vector<uint32_t>& targets = own.targets;
     targets.clear();
     own.lost.clear();
-    GRAPE_ASSIGN(const storage::BlobView view, old_.blocks(old_node, 1));
+    GRAPE_ASSIGN(const storage::BlobView view, old_.blocks().read(old_node, 1));
     GRAPE_TRY(add_targets(view.bytes().data(), targets, &own.lost));
     for (const uint32_t dead : own.lost) {
-        GRAPE_ASSIGN(const storage::BlobView of_dead, old_.blocks(dead, 1));
+        GRAPE_ASSIGN(const storage::BlobView of_dead, old_.blocks().read(dead, 1));
         GRAPE_TRY(add_targets(of_dead.bytes().data(), targets, nullptr));
     }
     std::sort(targets.begin(), targets.end());

@@ -6,7 +6,7 @@
 
 #include "core/index/graph/beam_search.h"
 #include "core/index/graph/graph_nodes.h"
-#include "core/index/graph/neighbour_search.h"
+#include "core/index/graph/sketch_search.h"
 #include "core/index/packing/missed_share.h"
 #include "core/vector/codes/code_encode.h"
 #include "core/vector/codes/wide_codes.h"
@@ -110,8 +110,8 @@ struct MayAnswer {
 };
 
 // With query.rows, no node is expanded.
-bool estimates_neighbours(const GraphSegment& segment, const GraphQuery& query) {
-    return segment.uses_neighbour_codes() && query.rows == nullptr;
+bool uses_sketches(const GraphSegment& segment, const GraphQuery& query) {
+    return segment.has_sketches() && query.rows == nullptr;
 }
 
 // The slack belongs to the smallest default `ef`. It is proportional to `ef`, so that a larger `ef`
@@ -132,14 +132,14 @@ Status search_nodes(const GraphSegment& segment, const GraphQuery& query, const 
                     Nodes& nodes, BeamScratch& scratch, GraphReply* reply) {
     bool done = false;
     const auto find = [&](auto may_answer) {
-        if (!estimates_neighbours(segment, query)) {
-            return beam_search(nodes, beam, segment.entry_points(), scratch, may_answer,
+        if (!uses_sketches(segment, query)) {
+            return beam_search(nodes, beam, segment.entrances().nodes, scratch, may_answer,
                                &reply->visits, query.visits_max);
         }
-        NeighbourSearch search(nodes, segment.block_shape(), beam,
-                               stopping_rule(segment, query, scratch.pool.capacity()), scratch,
-                               may_answer);
-        return search.run(segment.roots(), &reply->visits, query.visits_max);
+        SketchSearch search(nodes, beam, stopping_rule(segment, query, scratch.pool.capacity()),
+                            scratch, may_answer);
+        return search.run(segment.sketcher(), segment.entrances(), &reply->visits,
+                          query.visits_max);
     };
     if (query.test == nullptr && (query.deleted == nullptr || query.deleted->empty())) {
         done = find([&segment](uint32_t node) {
@@ -166,15 +166,11 @@ Status compare_rows(const GraphSegment& segment, const GraphQuery& query, const 
         std::erase_if(found, [&](uint32_t node) { return query.deleted->test(node); });
     }
     // Copies have the code of their original, and zero nodes have none.
-    GRAPE_DCHECK(scratch.visited.nodes().empty());
-    const uint32_t linked = segment.linked_nodes();
-    for (const uint32_t node : found) {
-        const uint32_t original = node < linked ? kNoNode : segment.original_of(node);
-        if (original != kNoNode) scratch.visited.visit(original);
-    }
-    std::erase_if(found,
-                  [&](uint32_t node) { return node >= linked || scratch.visited.contains(node); });
-    found.insert(found.end(), scratch.visited.nodes().begin(), scratch.visited.nodes().end());
+    for (uint32_t& node : found)
+        node = node < segment.linked_nodes() ? node : segment.original_of(node);
+    std::erase_if(found, [&](uint32_t node) {
+        return node == kNoNode || (segment.shares_vector(node) && !scratch.visited.visit(node));
+    });
     const auto all = [](uint32_t) { return true; };
     for (std::span<const uint32_t> rest(found); !rest.empty();) {
         GRAPE_TRY(query.stop.check());
@@ -203,12 +199,8 @@ const packing::CodePacker* packer_of(const GraphSegment& segment, const packing:
 Status find_candidates(const GraphSegment& segment, const GraphQuery& query, const BeamQuery& beam,
                        BeamScratch& scratch, GraphReply* reply) {
     const bool ignores = segment.is_packed() && packer_of(segment, query.codes) == nullptr;
-    if (segment.memory() == nullptr || ignores) {
+    if (!segment.is_in_memory() || ignores) {
         ColdNodes nodes(segment, ignores);
-        return find_in(segment, query, beam, nodes, scratch, reply);
-    }
-    if (segment.all_checked()) {
-        MemoryNodes nodes(segment.memory(), segment.block_shape());
         return find_in(segment, query, beam, nodes, scratch, reply);
     }
     CachedNodes nodes(segment);
@@ -308,8 +300,6 @@ BeamQuery prepare_query(const GraphSegment& segment, const GraphQuery& query, Be
         packer->pack_query(code, scratch.prepared.data(), scratch.floats);
         return {scratch.prepared.data(), segment.block_shape().code_bytes, packer->kernel()};
     }
-    if (estimates_neighbours(segment, query))
-        scratch.neighbours.prepare(shape, segment.neighbours(), segment.projection(), code);
     return {code, shape.code_bytes(), vector::codes::code_distances(shape.measure())};
 }
 
@@ -384,7 +374,7 @@ Status search_with(const GraphSegment& segment, const GraphQuery& query, SearchS
     scratch.beam.visited.reset(segment.linked_nodes());
     for (const uint32_t node : query.avoided) scratch.beam.visited.visit(node);
     GRAPE_TRY(find_candidates(segment, query, beam, scratch.beam, reply));
-    reply->full = scratch.beam.pool.answers() == kept || estimates_neighbours(segment, query);
+    reply->full = scratch.beam.pool.answers() == kept || uses_sketches(segment, query);
     reply->sight = sight_of(segment, scratch.beam.pool);
     const packing::CodePacker* const packer = packer_of(segment, query.codes);
     const auto reach = [&](float key) {

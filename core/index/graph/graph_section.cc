@@ -1,9 +1,9 @@
 // Writes a graph's file section. graph_segment.cc reads it, and graph_header.h has the layout.
 #include <algorithm>
 #include <bit>
+#include <cstring>
 
 #include "core/base/bytes.h"
-#include "core/index/graph/block_encoder.h"
 #include "core/index/graph/graph_header.h"
 #include "core/index/graph/graph_segment.h"
 
@@ -18,7 +18,9 @@ Status append_small(storage::BlobWriter& out, const BuiltGraph& graph,
                     const std::vector<uint32_t>& new_of) {
     GRAPE_TRY(append_column(out, graph.scale.parameters().centres,
                             [](float centre) { return std::bit_cast<uint32_t>(centre); }));
-    GRAPE_TRY(append_column(out, graph.entry_points, [&](uint32_t node) { return new_of[node]; }));
+    GRAPE_TRY(
+        append_column(out, graph.entrances.nodes, [&](uint32_t node) { return new_of[node]; }));
+    GRAPE_TRY(append_column(out, graph.entrances.ends));
     if (graph.packer != nullptr) GRAPE_TRY(out.append(graph.packer->parameters()));
     return out.align(kGraphAlignment);
 }
@@ -45,27 +47,30 @@ Status append_sorted(storage::BlobWriter& out, const BuiltGraph& graph) {
     return out.align(kGraphAlignment);
 }
 
-// Appends the roots and the nodes.
-Status append_blocks(storage::BlobWriter& out, const BuiltGraph& graph,
+// `start` is that of the section.
+Status append_sketches(storage::BlobWriter& out, const BuiltGraph& graph,
+                       std::span<const uint32_t> nodes, uint64_t start) {
+    if (!graph.sketcher) return {};
+    GRAPE_TRY(out.append(graph.sketcher->centres()));
+    GRAPE_TRY(out.append(std::vector<uint8_t>((start - out.written()) % kSketchPageBytes)));
+    for (const uint32_t node : nodes)
+        GRAPE_TRY(out.append({graph.sketch(node), graph.sketcher->format().bytes()}));
+    return out.align(kGraphAlignment);
+}
+
+Status append_blocks(storage::BlobWriter& out, const BuiltGraph& graph, const BlockShape& shape,
                      std::span<const uint32_t> nodes, const std::vector<uint32_t>& new_of) {
-    BlockEncoder encoder(graph, graph.neighbours);
-    const size_t stride = encoder.shape().stride();
-    const auto append = [&](uint8_t* block) {
-        uint8_t* const links = block + encoder.shape().links_at();
-        const uint32_t count = link_count(links, graph.degree);
-        for (uint32_t i = 0; i < count; ++i) set_link(links, i, new_of[link_at(links, i)]);
-        return out.append({block, stride});
-    };
-    AlignedBytes roots = encoder.roots(), block(stride);
-    for (size_t at = 0; at < roots.size(); at += stride) GRAPE_TRY(append(roots.data() + at));
+    std::vector<uint8_t> block(shape.stride());
     for (const uint32_t node : nodes) {
-        if (node < graph.blocks.shape.count) {
-            encoder.encode(node, block.data());
-        } else {
-            std::fill_n(block.data(), stride, uint8_t{0});
-            write_links(block.data() + encoder.shape().links_at(), graph.degree, {});
+        const uint8_t* const code = graph.packer == nullptr
+                                        ? graph.blocks.code(node)
+                                        : graph.packed.data() + shape.code_bytes * node;
+        std::memcpy(block.data(), code, shape.code_bytes);
+        for (uint32_t i = 0; i < shape.degree; ++i) {
+            const uint32_t link = link_at(graph.blocks.links(node), i);
+            set_link(&block[shape.links_at()], i, link == kNoNode ? link : new_of[link]);
         }
-        GRAPE_TRY(append(block.data()));
+        GRAPE_TRY(out.append(block));
     }
     return {};
 }
@@ -76,11 +81,8 @@ Status append_codes(storage::BlobWriter& out, const BuiltGraph& graph,
                     std::span<const uint32_t> nodes) {
     if (graph.packer == nullptr) return {};
     GRAPE_TRY(out.align(kGraphAlignment));
-    const std::vector<uint8_t> blank(graph.blocks.shape.code_bytes);
-    for (const uint32_t node : nodes) {
-        const bool has_code = node < graph.blocks.shape.count;
-        GRAPE_TRY(out.append({has_code ? graph.blocks.code(node) : blank.data(), blank.size()}));
-    }
+    for (const uint32_t node : nodes)
+        GRAPE_TRY(out.append({graph.blocks.code(node), graph.blocks.shape.code_bytes}));
     return {};
 }
 
@@ -124,15 +126,16 @@ Result<SectionLocation> write_graph_section(storage::BlobWriter& out, const Buil
     header.copies = static_cast<uint32_t>(graph.originals.size());
     header.zero_nodes = header.count - graph.blocks.shape.count - header.copies;
     header.has_floats = graph.shape.has_floats ? 1 : 0;
-    header.entry_points = static_cast<uint32_t>(graph.entry_points.size());
+    header.entry_points = static_cast<uint32_t>(graph.entrances.nodes.size());
     header.step = scale.step;
     header.norm_max = scale.norm_max;
     header.query_norm = scale.query_norm;
     header.packing = static_cast<uint32_t>(graph.packing());
-    header.neighbours = graph.neighbours;
     header.defaults = graph.defaults;
-    const bool is_projected = graph.neighbours.projected_dims != 0;
-    if (is_projected) header.projection_factor = graph.projection->factor();
+    if (graph.sketcher) {
+        header.sketches = graph.sketcher->format();
+        header.cells = graph.sketcher->cells();
+    }
     GRAPE_TRY(out.align(kGraphAlignment));
     SectionLocation location;
     location.offset = out.written();
@@ -140,14 +143,13 @@ Result<SectionLocation> write_graph_section(storage::BlobWriter& out, const Buil
     GRAPE_TRY(append_small(out, graph, new_of));
     GRAPE_TRY(append_entries(out, graph));
     GRAPE_TRY(append_sorted(out, graph));
-    if (is_projected) GRAPE_TRY(out.append(graph.projection->rows()));
     const GraphLayout layout(header, graph.shape);
-    const auto stored =
-        std::span(graph.order)
-            .first(static_cast<size_t>((layout.codes - layout.blocks) / layout.block.stride()));
-    GRAPE_TRY(append_blocks(out, graph, stored, new_of));
-    GRAPE_TRY(append_codes(out, graph, stored));
+    const auto linked = std::span(graph.order).first(layout.block.count);
+    GRAPE_TRY(append_sketches(out, graph, linked, location.offset));
+    GRAPE_TRY(append_blocks(out, graph, layout.block, linked, new_of));
+    GRAPE_TRY(append_codes(out, graph, linked));
     location.length = out.written() - location.offset;
+    GRAPE_DCHECK(location.length == layout.end);
     return location;
 }
 

@@ -13,7 +13,6 @@ using base::Status;
 
 namespace {
 
-constexpr uint64_t kPieceBytes = 64u << 10;
 constexpr uint32_t kVerifyNodes = 1024;
 
 }  // namespace
@@ -46,8 +45,7 @@ Status GraphSegment::bad_link() const {
 Result<std::shared_ptr<GraphSegment>> GraphSegment::open(std::shared_ptr<storage::Blob> blob,
                                                          SectionLocation location,
                                                          const GraphShape& vectors) {
-    std::shared_ptr<GraphSegment> segment(new GraphSegment);
-    segment->blob_ = std::move(blob);
+    std::shared_ptr<GraphSegment> segment(new GraphSegment(std::move(blob)));
     segment->location_ = location;
     GraphShape& shape = segment->shape_ = vectors;
     const uint64_t content = segment->blob_->content_bytes();
@@ -56,9 +54,10 @@ Result<std::shared_ptr<GraphSegment>> GraphSegment::open(std::shared_ptr<storage
         return segment->malformed("invalid location in the file");
     }
     GRAPE_ASSIGN(const storage::BlobView view, segment->read(location.offset, kGraphHeaderBytes));
-    GraphHeader header;
-    if (!decode_header(view.bytes(), &header))
-        return segment->malformed("wrong magic number or version");
+    const Result<GraphHeader> decoded = decode_header(view.bytes());
+    if (decoded.status().code() == base::Code::unsupported) return decoded.status();
+    if (!decoded.ok()) return segment->malformed("wrong magic number or version");
+    const GraphHeader& header = *decoded;
     shape.has_floats = header.has_floats != 0;
     if (!header.has_shape(shape))
         return segment->malformed("it does not match the vector's configuration");
@@ -71,16 +70,12 @@ Result<std::shared_ptr<GraphSegment>> GraphSegment::open(std::shared_ptr<storage
     segment->rows_at_ = location.offset + layout.rows;
     segment->versions_at_ = location.offset + layout.versions;
     segment->sorted_at_ = location.offset + layout.sorted;
-    segment->blocks_at_ = location.offset + layout.blocks;
-    segment->codes_at_ = location.offset + layout.codes;
     GRAPE_TRY(segment->read_small(location.offset, header));
     GRAPE_TRY(segment->read_packer(location.offset + layout.packer, header));
     GRAPE_TRY(segment->read_originals(location.offset + layout.originals, header.copies));
-    segment->neighbours_ = header.neighbours;
     segment->defaults_ = header.defaults;
-    GRAPE_TRY(segment->read_projection(location.offset + layout.projection, header));
-    GRAPE_TRY(segment->read_roots(location.offset + layout.roots, layout.root_count));
-    GRAPE_TRY(segment->place_memory());
+    GRAPE_TRY(segment->read_cells(location.offset, header));
+    GRAPE_TRY(segment->place_nodes(location.offset, header));
     return segment;
 }
 
@@ -94,13 +89,14 @@ Status GraphSegment::read_small(uint64_t offset, const GraphHeader& header) {
     for (const uint32_t bits : centres) parameters.centres.push_back(std::bit_cast<float>(bits));
     if (!CodeScale::is_valid(shape_, parameters)) return malformed("invalid quantisation scale");
     scale_ = CodeScale(shape_, std::move(parameters));
-    entry_points_.resize(header.entry_points);
-    GRAPE_TRY(read_numbers(offset + layout.entry_points, entry_points_));
+    std::vector<uint32_t>& entry_points = entrances_.nodes;
+    entry_points.resize(header.entry_points);
+    GRAPE_TRY(read_numbers(offset + layout.entry_points, entry_points));
     // Also fails if a node is there twice.
-    const bool ascend = std::adjacent_find(entry_points_.begin(), entry_points_.end(),
-                                           std::greater_equal<>()) == entry_points_.end();
-    return ascend && entry_points_.back() < linked_nodes() ? Status()
-                                                           : malformed("invalid entry points");
+    const bool ascend = std::adjacent_find(entry_points.begin(), entry_points.end(),
+                                           std::greater_equal<>()) == entry_points.end();
+    return ascend && entry_points.back() < linked_nodes() ? Status()
+                                                          : malformed("invalid entry points");
 }
 
 Status GraphSegment::read_originals(uint64_t offset, uint32_t copies) {
@@ -142,72 +138,38 @@ Status GraphSegment::read_packer(uint64_t offset, const GraphHeader& header) {
     return {};
 }
 
-Status GraphSegment::read_projection(uint64_t offset, const GraphHeader& header) {
-    const uint32_t dims = header.neighbours.projected_dims;
-    if (dims == 0) return {};
+Status GraphSegment::read_cells(uint64_t offset, const GraphHeader& header) {
+    if (header.cells == 0) return {};
+    const GraphLayout layout(header, shape_);
+    entrances_.ends.resize(header.cells);
+    GRAPE_TRY(read_numbers(offset + layout.entry_ends, entrances_.ends));
+    if (!std::ranges::is_sorted(entrances_.ends) || entrances_.ends.back() != header.entry_points)
+        return malformed("invalid entry points");
     GRAPE_ASSIGN(const storage::BlobView view,
-                 read(offset, Projection::stored_bytes(shape_, dims)));
-    projection_ = std::make_unique<Projection>(shape_, dims, AlignedBytes(view.bytes()),
-                                               header.projection_factor);
+                 read(offset + layout.cells, uint64_t{shape_.code_bytes()} * header.cells));
+    if (std::ranges::max(view.bytes()) > vector::codes::kCodeMax)
+        return malformed("a centre is too large");
+    sketcher_.emplace(scale_, header.sketches, AlignedBytes(view.bytes()));
     return {};
 }
 
-// Sets memory_ to the blocks in memory. With placement `cold`, it stays null, and searches read
-// blocks one by one. A mapped file verifies the checksum of a page when it is first read through
-// the blob, so each piece must be read that way once before searches use the memory directly.
-Status GraphSegment::place_memory() {
+Status GraphSegment::place_nodes(uint64_t offset, const GraphHeader& header) {
+    const GraphLayout layout(header, shape_);
+    const uint32_t linked = linked_nodes();
+    GRAPE_TRY(blocks_.place(offset + layout.blocks, block_shape_.stride(), linked));
+    GRAPE_TRY(sketches_.place(offset + layout.sketches, header.sketches.bytes(), linked));
+    if (is_packed())
+        GRAPE_TRY(codes_.place(offset + layout.codes, shape_.code_bytes(), linked, false));
     if (blob_->placement() == storage::Placement::cold) return {};
     GRAPE_ASSIGN(const storage::BlobView rows,
                  read(rows_at_, uint64_t{count()} * sizeof(uint32_t)));
     rows_ = rows.bytes().data();
-    const uint64_t stride = block_shape_.stride();
-    const uint64_t wanted = blob_->placement() == storage::Placement::pinned
-                                ? uint64_t{1} << 32
-                                : std::max<uint64_t>(kPieceBytes / stride, 1);
-    piece_shift_ = static_cast<uint32_t>(std::countr_zero(std::bit_floor(wanted)));
-    const uint32_t pieces = piece_of(linked_nodes() - 1) + 1;
-    checked_.reset(new std::atomic<uint8_t>[pieces]());
-    unchecked_ = pieces;
-    GRAPE_ASSIGN(const storage::BlobView first, blocks(0, 1));
-    memory_ = first.bytes().data();
-    if (reinterpret_cast<uintptr_t>(memory_) % kGraphAlignment != 0) memory_ = nullptr;
-    if (pieces == 1) return check_piece(0);
-    return {};
-}
-
-Status GraphSegment::read_roots(uint64_t at, uint32_t count) {
-    if (count == 0) return {};
-    const size_t size = block_shape_.stride() * count;
-    GRAPE_ASSIGN(const storage::BlobView view, read(at, size));
-    roots_ = AlignedBytes(view.bytes());
-    for (size_t i = 0; i < count * size_t{vector::codes::kNeighbourCount}; ++i) {
-        const size_t root = i / vector::codes::kNeighbourCount * block_shape_.stride();
-        const uint8_t* const links = roots_.data() + root + block_shape_.links_at();
-        const uint32_t wanted = i < entry_points_.size() ? entry_points_[i] : kNoNode;
-        if (link_at(links, i % vector::codes::kNeighbourCount) != wanted) {
-            return malformed("a root does not link to the entry points");
-        }
-    }
-    return {};
-}
-
-Status GraphSegment::check_piece(uint32_t piece) const {
-    const uint64_t nodes = uint64_t{1} << piece_shift_, first = piece * nodes;
-    GRAPE_ASSIGN(const storage::BlobView view,
-                 blocks(static_cast<uint32_t>(first),
-                        static_cast<uint32_t>(std::min(nodes, linked_nodes() - first))));
-    if (checked_[piece].exchange(1, std::memory_order_acq_rel) == 0) {
-        unchecked_.fetch_sub(1, std::memory_order_acq_rel);
-    }
     return {};
 }
 
 Status GraphSegment::check_all() const {
-    if (checked_ == nullptr) return {};
-    for (uint32_t piece = 0; piece <= piece_of(linked_nodes() - 1); ++piece) {
-        if (!is_checked(piece)) GRAPE_TRY(check_piece(piece));
-    }
-    return {};
+    GRAPE_TRY(sketches_.check_all());
+    return blocks_.check_all();
 }
 
 Status GraphSegment::rows(uint32_t first, std::span<uint32_t> rows) const {
@@ -217,36 +179,6 @@ Status GraphSegment::rows(uint32_t first, std::span<uint32_t> rows) const {
 Status GraphSegment::entries(uint32_t first, std::span<VectorEntry> entries) const {
     return note_damage(read_entries(*blob_, rows_at_ + 4 * uint64_t{first},
                                     versions_at_ + 8 * uint64_t{first}, entries));
-}
-
-Result<storage::BlobView> GraphSegment::blocks(uint32_t first, uint32_t size) const {
-    const uint64_t stride = block_shape_.stride();
-    return read(blocks_at_ + stride * first, stride * size);
-}
-
-Result<CodesView> GraphSegment::codes(uint32_t first, uint32_t size) const {
-    CodesView out;
-    if (!is_packed()) {
-        out.stride = block_shape_.stride();
-        GRAPE_ASSIGN(out.view, blocks(first, size));
-    } else {
-        const uint64_t stride = shape_.code_bytes();
-        out.stride = shape_.code_bytes();
-        GRAPE_ASSIGN(out.view, read(codes_at_ + stride * first, stride * size));
-    }
-    return out;
-}
-
-void GraphSegment::announce_block(uint32_t node) const {
-    GRAPE_DCHECK(node < linked_nodes());
-    const uint64_t stride = block_shape_.stride();
-    blob_->announce(blocks_at_ + stride * node, stride);
-}
-
-void GraphSegment::announce_code(uint32_t node) const {
-    GRAPE_DCHECK(node < linked_nodes() && is_packed());
-    const uint64_t stride = shape_.code_bytes();
-    blob_->announce(codes_at_ + stride * node, stride);
 }
 
 // Looks up each row by binary search in the list of the graph's rows. This list mostly has no gaps,
@@ -311,10 +243,10 @@ Result<uint32_t> GraphSegment::find(uint32_t row) const {
 }
 
 Status GraphSegment::verify_piece(uint32_t first, uint32_t size) const {
-    GRAPE_ASSIGN(const storage::BlobView view, blocks(first, size));
-    GRAPE_ASSIGN(const CodesView codes, this->codes(first, size));
+    GRAPE_ASSIGN(const storage::BlobView view, blocks_.read(first, size));
+    GRAPE_ASSIGN(const storage::BlobView unpacked, codes().read(first, size));
     for (uint32_t i = 0; i < size; ++i) {
-        const uint8_t* const code = codes.at(i);
+        const uint8_t* const code = unpacked.bytes().data() + codes().stride() * i;
         const bool fits = std::all_of(code, code + shape_.code_bytes(), [](uint8_t value) {
             return value <= vector::codes::kCodeMax;
         });
@@ -341,9 +273,9 @@ Status GraphSegment::verify_reach() const {
         ++reached;
         todo.push_back(node);
     };
-    for (const uint32_t node : entry_points_) meet(node);
+    for (const uint32_t node : entrances_.nodes) meet(node);
     while (!todo.empty()) {
-        GRAPE_ASSIGN(const storage::BlobView view, blocks(todo.back(), 1));
+        GRAPE_ASSIGN(const storage::BlobView view, blocks_.read(todo.back(), 1));
         todo.pop_back();
         const uint8_t* links = view.bytes().data() + block_shape_.links_at();
         const uint32_t linked = link_count(links, block_shape_.degree);
@@ -378,11 +310,11 @@ Status GraphSegment::verify() const {
 
 size_t GraphSegment::heap_bytes() const {
     return sizeof(*this) + blob_->heap_bytes() +
-           (entry_points_.size() + originals_.size()) * sizeof(uint32_t) +
+           (entrances_.nodes.size() + originals_.size()) * sizeof(uint32_t) +
            scale_.parameters().centres.size() * sizeof(float) +
            (packer_ == nullptr ? 0 : packer_->heap_bytes()) +
-           (projection_ == nullptr ? 0 : projection_->heap_bytes()) + roots_.size() +
-           is_original_.size() / 8 + (checked_ == nullptr ? 0 : piece_of(linked_nodes() - 1) + 1);
+           (sketcher_ ? sketcher_->centres().size() : 0) + is_original_.size() / 8 +
+           blocks_.heap_bytes() + sketches_.heap_bytes();
 }
 
 }  // namespace grape::index::graph

@@ -1,9 +1,9 @@
 // GraphSegment: a graph stored in a section of a blob file. docs/formats/graph_section.md describes
 // the format:
 //
-//   header (128 bytes) | centres f32 x code dims | entry points u32 | pad to 64 |
-//   rows u32 x n, by node | pad to 64 | versions u64 x n | nodes u32 x n, in the order of their
-//   rows | originals u32 x copies | pad to 64 | projection | roots | blocks (graph_blocks.h)
+//   header (128 bytes) | centres f32 x code dims | entry points u32 | their ends u32 x cells |
+//   rows u32 x n, by node | versions u64 x n | nodes u32 x n, in the order of their rows |
+//   originals u32 x copies | centres of cells | sketches (sketcher.h) | blocks (graph_blocks.h)
 //
 // If the codes in the blocks are packed (code_packer.h), the parameters of the packer follow the
 // entry points, and the codes themselves follow the blocks.
@@ -25,17 +25,10 @@
 
 #include "core/base/system/prefetch.h"
 #include "core/index/graph/built_graph.h"
+#include "core/index/graph/node_array.h"
 #include "core/index/vector_file.h"
 
 namespace grape::index::graph {
-
-// The codes of consecutive nodes, not packed.
-struct CodesView {
-    storage::BlobView view;
-    size_t stride = 0;
-
-    const uint8_t* at(uint32_t index) const { return view.bytes().data() + stride * index; }
-};
 
 // Appends a section to `out`. The rows of the graph must be distinct.
 base::Result<SectionLocation> write_graph_section(storage::BlobWriter& out,
@@ -43,7 +36,8 @@ base::Result<SectionLocation> write_graph_section(storage::BlobWriter& out,
 
 class GraphSegment {
   public:
-    // Returns Code::corrupt if the section does not match the shape or the size of the blob.
+    // Returns Code::corrupt if the section does not match the shape or the size of the blob, and
+    // Code::unsupported for a graph of an earlier version.
     static base::Result<std::shared_ptr<GraphSegment>> open(std::shared_ptr<storage::Blob> blob,
                                                             SectionLocation location,
                                                             const GraphShape& shape);
@@ -55,7 +49,6 @@ class GraphSegment {
     const RecallCurve::Step* step_for(float target) const {
         return recall_.step_for(target, defaults_.ef);
     }
-    bool uses_neighbour_codes() const { return neighbours_.bits != 0 && !recall_.needs_full_codes; }
     // What searches compare: "floats", "bytes" or "quantized".
     std::string_view codes_name() const;
 
@@ -74,16 +67,14 @@ class GraphSegment {
     const GraphShape& shape() const { return shape_; }
     const BlockShape& block_shape() const { return block_shape_; }
     const CodeScale& scale() const { return scale_; }
-    // What packed the codes in the blocks; null if they are not packed, or not to bits.
+    // What packed the codes in the blocks; null if they are not packed.
     const packing::CodePacker* packer() const { return packer_.get(); }
-    NeighbourFormat neighbours() const { return neighbours_; }
     const SearchDefaults& defaults() const { return defaults_; }
-    // Null if the codes of neighbours are not projected.
-    const Projection* projection() const { return projection_.get(); }
+    bool has_sketches() const { return sketcher_.has_value(); }
+    const Sketcher& sketcher() const { return *sketcher_; }
     vector::codes::Packing packing() const { return packing_; }
     bool is_packed() const { return packing_ != vector::codes::Packing::none; }
-    const std::vector<uint32_t>& entry_points() const { return entry_points_; }
-    base::Bytes roots() const { return roots_.bytes(); }
+    const Entrances& entrances() const { return entrances_; }
     const storage::Blob& blob() const { return *blob_; }
     SectionLocation location() const { return location_; }
 
@@ -96,14 +87,13 @@ class GraphSegment {
     void prefetch_row(uint32_t node) const {
         if (rows_ != nullptr) base::system::prefetch(rows_ + sizeof(uint32_t) * node);
     }
-    // Read the rows, entries or blocks of consecutive nodes, starting with node `first`.
+    // Read the rows or entries of consecutive nodes, starting with node `first`.
     base::Status rows(uint32_t first, std::span<uint32_t> rows) const;
     base::Status entries(uint32_t first, std::span<VectorEntry> entries) const;
-    base::Result<storage::BlobView> blocks(uint32_t first, uint32_t count) const;
-    base::Result<CodesView> codes(uint32_t first, uint32_t count) const;
-    // Tell the disk that blocks() or codes() will be called for a node.
-    void announce_block(uint32_t node) const;
-    void announce_code(uint32_t node) const;
+    // Of the linked nodes. Each record of codes() starts with a code that is not packed.
+    const NodeArray& blocks() const { return blocks_; }
+    const NodeArray& codes() const { return is_packed() ? codes_ : blocks_; }
+    const NodeArray& sketches() const { return sketches_; }
     // Returns the nodes of those rows that have one. `rows` must be in ascending order.
     base::Result<std::vector<uint32_t>> find_all(std::span<const uint32_t> rows) const;
     // Returns the node of a row, or kNoNode if it has none.
@@ -118,58 +108,43 @@ class GraphSegment {
     bool is_damaged() const { return damaged_.load(std::memory_order_relaxed); }
     size_t heap_bytes() const;
 
-    // All blocks in memory, aligned to 64 bytes; null if blocks must be read one by one (placement
-    // `cold`). Checksums are verified in pieces of several nodes: call check_piece() before
-    // the first use of a piece. all_checked() returns true once no piece is left.
-    const uint8_t* memory() const { return memory_; }
-    uint32_t piece_of(uint32_t node) const {
-        return static_cast<uint32_t>(uint64_t{node} >> piece_shift_);
-    }
-    bool all_checked() const { return unchecked_.load(std::memory_order_acquire) == 0; }
-    bool is_checked(uint32_t piece) const {
-        return checked_[piece].load(std::memory_order_acquire) != 0;
-    }
-    base::Status check_piece(uint32_t piece) const;
+    // False with placement `cold`.
+    bool is_in_memory() const { return blocks_.memory() != nullptr; }
     // Verifies all pieces now, so that no search has to. Does nothing with placement `cold`.
     base::Status check_all() const;
 
   private:
-    GraphSegment() = default;
+    explicit GraphSegment(std::shared_ptr<storage::Blob> blob) : blob_(std::move(blob)) {}
     base::Status note_damage(base::Status status) const;
     base::Result<storage::BlobView> read(uint64_t offset, uint64_t size) const;
     base::Status read_numbers(uint64_t offset, std::span<uint32_t> out) const;
     base::Status read_small(uint64_t offset, const GraphHeader& header);
     base::Status read_packer(uint64_t offset, const GraphHeader& header);
     base::Status read_originals(uint64_t offset, uint32_t copies);
-    base::Status read_projection(uint64_t offset, const GraphHeader& header);
-    base::Status place_memory();
-    base::Status read_roots(uint64_t at, uint32_t count);
+    base::Status read_cells(uint64_t offset, const GraphHeader& header);
+    base::Status place_nodes(uint64_t offset, const GraphHeader& header);
     base::Status malformed(const char* what) const;
     base::Status verify_piece(uint32_t first, uint32_t count) const;
     base::Status verify_reach() const;
 
-    std::shared_ptr<storage::Blob> blob_;
+    const std::shared_ptr<storage::Blob> blob_;
     SectionLocation location_;
     GraphShape shape_;
     BlockShape block_shape_;
     CodeScale scale_;
-    std::vector<uint32_t> entry_points_;
+    Entrances entrances_;
     std::vector<uint32_t> originals_;  // of the copies, ascending
     std::vector<bool> is_original_;    // by linked node; empty without copies
     RecallCurve recall_;
-    AlignedBytes roots_;
     vector::codes::Packing packing_ = {};
     std::unique_ptr<const packing::CodePacker> packer_;
-    std::unique_ptr<const Projection> projection_;
-    NeighbourFormat neighbours_;
+    std::optional<Sketcher> sketcher_;
     SearchDefaults defaults_;
-    uint64_t rows_at_ = 0, versions_at_ = 0, sorted_at_ = 0, blocks_at_ = 0, codes_at_ = 0;
-    const uint8_t* memory_ = nullptr;
+    uint64_t rows_at_ = 0, versions_at_ = 0, sorted_at_ = 0;
     const uint8_t* rows_ = nullptr;  // verified; null with placement `cold`
     mutable std::atomic<bool> damaged_{false};
-    uint32_t count_ = 0, piece_shift_ = 0, zero_nodes_ = 0;
-    mutable std::unique_ptr<std::atomic<uint8_t>[]> checked_;
-    mutable std::atomic<uint32_t> unchecked_{0};
+    NodeArray blocks_{*blob_, damaged_}, codes_{*blob_, damaged_}, sketches_{*blob_, damaged_};
+    uint32_t count_ = 0, zero_nodes_ = 0;
 };
 
 }  // namespace grape::index::graph

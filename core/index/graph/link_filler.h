@@ -1,7 +1,7 @@
-// LinkFiller: gives the free link slots of a node to near nodes that are two links away. A
-// search that reads a block estimates the distances of all 32 neighbours at once, so free slots
-// would be wasted. Not thread-safe: belongs to one worker. Workers may fill different nodes of a
-// graph at the same time.
+// LinkFiller: gives the free link slots of a node to near nodes that are two links away. With
+// sketches, a further link costs a search less than the visits that it saves.
+// Not thread-safe: belongs to one worker. Workers may fill different nodes of a graph at the same
+// time.
 #pragma once
 
 #include <vector>

@@ -3,51 +3,44 @@
 #include "core/index/graph/graph_code.h"
 
 namespace grape::index::graph {
+namespace {
+
+// Searches with a low `ef` prefer speed.
+float doubt_of(const StoppingRule& rule) {
+    constexpr float kDeviationsMin = 0.5F, kDeviationsMax = 4, kEfPerDeviation = 20;
+    const auto spare = static_cast<float>(rule.ef - std::min(rule.ef, rule.rank));
+    return std::min(kDeviationsMin + spare / kEfPerDeviation, kDeviationsMax);
+}
+
+}  // namespace
 
 SearchLimits::SearchLimits(StoppingRule rule, size_t code_bytes, CandidatePool& pool)
-    : rule_(rule), code_bytes_(code_bytes), pool_(pool) {
+    : rule_(rule), code_bytes_(code_bytes), pool_(pool), doubt_(doubt_of(rule) - margin) {
     // The pool has room for near copies. Searches with a low `ef` prefer speed.
     const size_t per_ef = std::clamp<size_t>(rule.ef / 2, 5, 32);
     pool.reset(rule.is_fixed || rule.ef > SIZE_MAX / per_ef ? rule.ef : per_ef * rule.ef);
-    size_frontier();
-}
-
-// In a tight cluster, the frontier may have dropped all links that lead out of it. And if rounding
-// errors are a large part of the distances, any link may be the only one to a result. Searches with
-// a low `ef` prefer speed then.
-bool SearchLimits::needs_all_links() const {
-    constexpr size_t kEfMin = 40, kResults = 10;
-    return distance_ == UINT32_MAX || (rule_.ef >= kEfMin && pool_.answers() >= kResults &&
-                                       pool_.distance_at(kResults - 1) < code_bytes_ / 2);
 }
 
 // An entry point is promising if it is clearly nearer than the average one, and not far beyond the
 // results.
-void SearchLimits::choose_starts(base::Bytes roots, const BlockShape& shape, const BeamQuery& query,
-                                 BeamScratch& scratch) const {
+void SearchLimits::keep_promising(std::vector<uint64_t>& starts) const {
     constexpr size_t kWalksMax = 16;
-    std::vector<uint64_t>& starts = scratch.starts;
-    starts.clear();
-    const uint8_t* root = roots.data();
-    uint32_t distance = 0, estimates[vector::codes::kNeighbourCount];
-    query.kernel(query.code, &root, 1, code_bytes_, &distance);
+    if (starts.empty()) return;
     uint64_t sum = 0;
-    for (; root != roots.data() + roots.size(); root += shape.stride()) {
-        scratch.neighbours.estimate(root + code_bytes_, root + code_bytes_, distance, 0, estimates);
-        const uint8_t* const links = root + shape.links_at();
-        for (uint32_t i = 0, size = link_count(links, shape.degree); i < size; ++i) {
-            starts.push_back(uint64_t{estimates[i]} << 32 | link_at(links, i));
-            sum += estimates[i];
-        }
-    }
+    for (const uint64_t start : starts) sum += start >> 32;
     const uint64_t last = pool_.distance_at(rule_.rank - 1), mean = sum / starts.size();
     const uint64_t limit = std::min(3 * last, (2 * mean + last) / 3);
-    std::erase_if(starts, [limit](uint64_t start) { return start >> 32 >= limit; });
+    std::erase_if(starts, [&](uint64_t start) {
+        return start >> 32 >= limit || static_cast<float>(start >> 32) < estimate_;
+    });
     std::ranges::sort(starts);
-    starts.resize(std::min({starts.size(), rule_.ef / 2, kWalksMax}));
+    starts.resize(std::min({starts.size(), rule_.ef * 2 / 3, kWalksMax}));
 }
 
-void SearchLimits::add_result(uint32_t distance, uint32_t node) {
+// In a tight cluster, the errors of estimates exceed the differences between the candidates. So a
+// search also visits all nodes that may be nearer than most of its results.
+void SearchLimits::add_result(uint32_t distance, uint32_t node, float deviation) {
+    deviation_ = accepted_ == 0 ? deviation : (3 * deviation_ + deviation) / 4;
     pool_.insert(distance, node, true);
     ++accepted_;
     size_t ef = rule_.ef;
@@ -57,15 +50,17 @@ void SearchLimits::add_result(uint32_t distance, uint32_t node) {
         ef = static_cast<size_t>(ef_under_filter(ef, rule_.rank, share));
         const auto passed = static_cast<size_t>(passing_rank(rule_.ef, rule_.rank, share));
         if (passed < ef && pool_.answers() >= passed)
-            passing_distance_ = pool_.distance_at(passed - 1);
+            passing_estimate_ = static_cast<float>(pool_.distance_at(passed - 1));
     }
-    if (pool_.answers() >= std::min(ef, rule_.rank))
-        distance_ = std::min(limit_for(ef), pool_.bound());
-}
-
-void SearchLimits::add_excluded() {
-    ++excluded_;
-    size_frontier();
+    const size_t rank = std::min(ef, rule_.rank);
+    if (pool_.answers() < rank) return;
+    distance_ = std::min(limit_for(ef), pool_.bound());
+    if (distance_ == UINT32_MAX) return;
+    constexpr size_t kResultsMin = 10;
+    const uint32_t most = pool_.distance_at(std::max(rank / 2, std::min(rank, kResultsMin)) - 1);
+    const float doubtful = static_cast<float>(most) + doubt_ * deviation_;
+    estimate_ = std::max(static_cast<float>(distance_), doubtful) + 1;
+    passing_estimate_ = std::max(passing_estimate_, doubtful);
 }
 
 uint32_t SearchLimits::limit_for(size_t ef) {
@@ -76,10 +71,6 @@ uint32_t SearchLimits::limit_for(size_t ef) {
     if (last != margins_.last || ef != margins_.ef) set_margins(last, ef);
     const uint32_t limit = std::max(std::min(distance_of_rank(ef), margins_.slack),
                                     std::min(distance_of_rank(3 * ef), margins_.near));
-    if (margins_.blurred > limit && pool_.answers() > ef) {
-        ++blurred_;
-        size_frontier();
-    }
     return std::min(std::max(limit, margins_.blurred), distance_);
 }
 
@@ -99,16 +90,6 @@ void SearchLimits::set_margins(uint32_t last, size_t ef) {
     margins_.slack = whole(last * (1.0 + rule_.slack) + bytes);
     margins_.near =
         whole(last * (1 + kNearPerEf * static_cast<double>(ef - std::min(ef, rule_.rank))));
-}
-
-// A short frontier is faster, most of all with up to 16 or 32 entries, and the nodes that it drops
-// are usually met again. It grows with the number of nodes that the search has to pass.
-void SearchLimits::size_frontier() {
-    const size_t spare = rule_.ef - std::min(rule_.ef, rule_.rank);
-    const size_t counted =
-        spare <= 38 ? std::min<size_t>(spare, 8) : std::max(std::min<size_t>(spare, 56), spare / 4);
-    frontier_more_ =
-        std::min<size_t>((rule_.ef - spare + counted + excluded_ + blurred_) / 3, 1024);
 }
 
 }  // namespace grape::index::graph

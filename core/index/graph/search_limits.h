@@ -1,4 +1,4 @@
-// SearchLimits: decides which nodes a NeighbourSearch (neighbour_search.h) still has to expand.
+// SearchLimits: decides which nodes a SketchSearch (sketch_search.h) still has to visit.
 // Not thread-safe: belongs to one search.
 #pragma once
 
@@ -38,51 +38,52 @@ class SearchLimits {
   public:
     SearchLimits(StoppingRule rule, size_t code_bytes, CandidatePool& pool);
 
-    // Nodes at this distance or further away are ignored.
+    // Estimates are lowered by so many standard deviations of their errors.
+    static constexpr float margin = 0.7F;
+
+    // Nodes at this distance or further away are no candidates.
     uint32_t distance() const { return distance_; }
-    // From this distance on, nodes are ignored unless they may be results.
-    uint32_t passing_distance() const { return passing_distance_; }
-    // Nearer nodes are expanded in any case.
-    uint32_t expanded_distance() const { return std::min(distance_, passing_distance_); }
-    size_t frontier_max() const { return frontier_min_ + frontier_more_; }
-    // Whether the search must make sure that the frontier has dropped no link that it needs.
-    bool needs_all_links() const;
+    // Nodes with this estimate or a higher one are ignored.
+    float estimate() const { return estimate_; }
+    // From this estimate on, nodes are ignored unless they may be results.
+    float passing_estimate() const { return passing_estimate_; }
+    // Whether the links of a node are worth following. Its block has been read anyway.
+    bool leads_on(uint32_t distance) const { return distance - distance / 11 < distance_; }
     // Finds out whether the query lies outside of a tight cluster of results: whether the last one
     // is much nearer to two of three others than to the query. Returns false if reading failed.
     template <typename Nodes>
     bool examine_results(Nodes& nodes, const BeamQuery& query, AlignedBytes& copy,
                          bool* is_outside) const;
-    // Fills scratch.starts with the entry points from which a walk may lead to a nearer cluster,
-    // nearest first. The low half of each number is the node.
-    void choose_starts(base::Bytes roots, const BlockShape& shape, const BeamQuery& query,
-                       BeamScratch& scratch) const;
+    // Keeps the entry points from which a walk may lead to a nearer cluster, nearest first. Each
+    // has its estimate in the upper half.
+    void keep_promising(std::vector<uint64_t>& starts) const;
 
-    void add_result(uint32_t distance, uint32_t node);
-    void add_excluded();  // a node that is deleted or fails the filter
+    // `deviation` is that of the node's estimate.
+    void add_result(uint32_t distance, uint32_t node, float deviation);
+    void add_excluded() { ++excluded_; }  // a node that is deleted or fails the filter
     // A low guess, from the share of the nodes that have passed the filter so far.
     uint64_t visits_expected() const {
         return (accepted_ + excluded_) * 2 * rule_.rank / (accepted_ + 3);
     }
-    void widen_frontier() { frontier_min_ = 2 * frontier_max(); }
 
   private:
     uint32_t limit_for(size_t ef);
     void set_margins(uint32_t last, size_t ef);
-    void size_frontier();
 
     const StoppingRule rule_;
     const size_t code_bytes_;
     CandidatePool& pool_;
-    uint32_t distance_ = UINT32_MAX, passing_distance_ = UINT32_MAX;
+    uint32_t distance_ = UINT32_MAX;
+    float estimate_ = HUGE_VALF, passing_estimate_ = HUGE_VALF;
+    const float doubt_;    // in deviations; see add_result()
+    float deviation_ = 0;  // of the latest results
     // The limits that follow from the distance of the last result and from `ef`.
     struct {
         uint32_t last = 0;
         size_t ef = 0;
         uint32_t slack = UINT32_MAX, near = 0, blurred = 0;
     } margins_;
-    size_t frontier_min_ = 10, frontier_more_ = 0;
     size_t accepted_ = 0, excluded_ = 0;
-    size_t blurred_ = 0;  // results beyond `ef` that rounding errors have made necessary
 };
 
 template <typename Nodes>

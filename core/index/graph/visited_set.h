@@ -1,10 +1,15 @@
-// VisitedSet: the nodes whose distance one graph search has computed.
+// VisitedSet: the nodes that one graph search has met. Each node has a byte with the number of the
+// last search that has met it, so most searches clear nothing.
 // Not thread-safe: belongs to one search.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <cstring>
+#include <utility>
 #include <vector>
+
+#include "core/index/graph/graph_blocks.h"
 
 namespace grape::index::graph {
 
@@ -12,38 +17,50 @@ class VisitedSet {
   public:
     // Marks all nodes of a graph of `count` nodes as unvisited.
     void reset(uint32_t count) {
-        const size_t words = size_t{count} / 64 + 1;
-        if (words != words_.size()) {
-            words_.assign(words, 0);
-        } else if (touched_.size() < words / 8) {
-            for (const uint32_t node : touched_) words_[node / 64] = 0;
-        } else {
-            std::memset(words_.data(), 0, words * sizeof(uint64_t));
+        if (marks_.size() != size_t{count} + 1 || mark_ == UINT8_MAX) {
+            marks_.assign(size_t{count} + 1, 0);
+            mark_ = 0;
         }
-        touched_.clear();
+        marks_.back() = ++mark_;
     }
     // Marks the node as visited. Returns false if it already was.
-    bool visit(uint32_t node) {
-        uint64_t& word = words_[node / 64];
-        const uint64_t mask = uint64_t{1} << (node % 64);
-        if ((word & mask) != 0) return false;
-        touched_.push_back(node);  // first, because it may run out of memory
-        word |= mask;
-        return true;
+    bool visit(uint32_t node) { return std::exchange(marks_[node], mark_) != mark_; }
+    bool contains(uint32_t node) const { return marks_[node] == mark_; }
+    // Visits the nodes in `degree` slots of links, and writes the new ones to `fresh`, which needs
+    // room for all. Returns their number, or -1 if a link is out of range.
+    int visit_links(const uint8_t* links, uint32_t degree, uint32_t* fresh) {
+        constexpr uint32_t kAtOnce = 16;
+        using Words = uint32_t __attribute__((vector_size(16)));
+        uint8_t* const marks = marks_.data();
+        const uint8_t mark = mark_;
+        const auto count = static_cast<uint32_t>(marks_.size() - 1);
+        size_t size = 0;
+        Words wrong = {};
+        // No branch depends on a link, because the CPU could not predict it. Unused slots lead to
+        // the last mark.
+        for (uint32_t first = 0; first < degree && link_at(links, first) != kNoNode;
+             first += kAtOnce) {
+            const uint8_t* const some = links + size_t{4} * first;
+            for (uint32_t i = 0; i < kAtOnce; i += 4) {
+                Words four;
+                std::memcpy(&four, some + size_t{4} * i, sizeof(four));
+                wrong |= __builtin_bit_cast(Words, four + 1 > count);
+            }
+#pragma GCC unroll 16
+            for (uint32_t i = 0; i < kAtOnce; ++i) {
+                const uint32_t node = fresh[size] = std::min(link_at(some, i), count);
+                size += std::exchange(marks[node], mark) != mark ? 1 : 0;
+            }
+        }
+        return (wrong[0] | wrong[1] | wrong[2] | wrong[3]) != 0 ? -1 : static_cast<int>(size);
     }
-    const std::vector<uint32_t>& nodes() const { return touched_; }
-    // A copy in a register, for loops that also write to memory.
-    struct View {
-        const uint64_t* words;
-        bool contains(uint32_t node) const { return (words[node / 64] >> node % 64 & 1) != 0; }
-    };
-    View view() const { return {words_.data()}; }
-    bool contains(uint32_t node) const { return view().contains(node); }
-    size_t heap_bytes() const { return words_.capacity() * 8 + touched_.capacity() * 4; }
+    size_t heap_bytes() const {
+        return marks_.capacity();
+    }
 
   private:
-    std::vector<uint64_t> words_;
-    std::vector<uint32_t> touched_;
+    std::vector<uint8_t> marks_;  // by node, and one more that is always set
+    uint8_t mark_ = 0;
 };
 
 }  // namespace grape::index::graph

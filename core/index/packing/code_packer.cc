@@ -24,11 +24,6 @@ float sum_of_products(const float* a, const float* b, size_t size) {
     return sum;
 }
 
-// Product quantisation, which only older files have.
-bool is_product(Packing packing) {
-    return packing > Packing::bits4 && static_cast<int>(packing) <= 8;
-}
-
 // Chooses each byte so that it and its parity byte agree best with the signs of their 16 values.
 // Returns the product of the values with these signs.
 float pack_with_parities(std::span<const float> values, uint8_t* out) {
@@ -64,14 +59,14 @@ CodePacker::CodePacker(Packing packing, std::vector<uint8_t> parameters)
 }
 
 size_t CodePacker::parameter_bytes(Packing packing, size_t code_bytes) {
-    return packing == Packing::none ? 0 : code_bytes * (is_product(packing) ? 256 : 1);
+    return packing == Packing::none ? 0 : code_bytes;
 }
 
 size_t CodePacker::packed_bytes(Packing packing, size_t code_bytes) {
-    constexpr size_t kBitsOfTwo[] = {16, 2, 3, 4, 8, 8, 4, 2, 1, 1, 1};  // for each two dimensions
-    return (packing == Packing::none || is_product(packing) ? 0
-                                                            : sizeof(vector::codes::BitsHeader)) +
-           code_bytes / 16 * kBitsOfTwo[static_cast<size_t>(packing)];
+    if (packing == Packing::none) return code_bytes;
+    constexpr size_t kBitsOfTwo[] = {0, 2, 3, 4, 8};  // for each two dimensions
+    const size_t bits = packing == Packing::bits0_5 ? 1 : kBitsOfTwo[static_cast<size_t>(packing)];
+    return sizeof(vector::codes::BitsHeader) + code_bytes / 16 * bits;
 }
 
 // With these, searches found 94 to 99 % of the nearest neighbours in four data sets, and fewer with

@@ -17,16 +17,11 @@
 #include <span>
 #include <vector>
 
-#include "core/vector/codes/packing.h"
+#include "core/index/packing/code_use.h"
+#include "core/vector/codes/packed_bits.h"
 #include "core/vector/codes/rotation.h"
 
 namespace grape::index::packing {
-
-// How a search uses the codes of a graph.
-struct CodeUse {
-    bool ignore_packing = false;  // compare codes that are not packed, which is slower
-    double oversampling = 0;      // candidates to keep for each result; 0: default
-};
 
 class CodePacker {
   public:

@@ -1,7 +1,6 @@
 #include "core/index/recall/recall_measure.h"
 
 #include <algorithm>
-#include <limits>
 
 #include "core/index/flat_search.h"
 #include "core/index/graph/graph_search.h"
@@ -27,13 +26,7 @@ class Meter {
         for (uint32_t i = 0; i < vectors.size(); ++i) index_of_row_[vectors.rows[i]] = i;
     }
 
-    struct Measured {
-        RecallCurve curve;
-        // Of a search with the default settings; infinite if that is a scan.
-        double cost = std::numeric_limits<double>::infinity();
-        bool reaches_target = false;  // the default one
-    };
-    base::Result<Measured> measure(bool needs_full_codes, float target);
+    base::Result<RecallCurve> measure(bool needs_full_codes, float target);
 
   private:
     struct Totals {
@@ -57,8 +50,9 @@ double Meter::cost_of(const graph::GraphReply& reply) const {
     constexpr double kPerByte = 1.5, kPerCode = 200, kPerBlock = 1500, kPerScore = 600;
     const graph::BlockShape& block = graph_.block_shape();
     double visit = kPerCode + kPerByte * static_cast<double>(block.code_bytes);
-    if (graph_.uses_neighbour_codes()) {
-        visit = kPerBlock + kPerByte * static_cast<double>(block.stride());
+    if (graph_.has_sketches()) {
+        visit = kPerBlock +
+                kPerByte * static_cast<double>(block.stride() + 16 * graph_.sketches().stride());
     } else if (graph_.packer() != nullptr && graph_.recall().needs_full_codes) {
         visit = kPerBlock + 2 * kPerByte * static_cast<double>(graph_.shape().code_bytes());
     }
@@ -107,15 +101,14 @@ base::Result<Meter::Totals> Meter::search_all(std::span<const ExactQuery> querie
     return out;
 }
 
-base::Result<Meter::Measured> Meter::measure(bool needs_full_codes, float target) {
+base::Result<RecallCurve> Meter::measure(bool needs_full_codes, float target) {
     constexpr double kScanPerRow = 40;
     const double scan =
         graph_.count() * (kScanPerRow + static_cast<double>(vectors_.shape.row_bytes()));
     const uint32_t ef_min = graph_.defaults().ef;
-    Measured out;
-    out.curve.needs_full_codes = needs_full_codes;
-    graph_.set_recall(out.curve);
-    std::vector<double> costs;
+    RecallCurve out;
+    out.needs_full_codes = needs_full_codes;
+    graph_.set_recall(out);
     uint32_t reached = 0;
     for (const uint32_t ef : kEfs) {
         if (ef > ef_min && ef > graph_.count() / 4) break;  // searches scan then
@@ -125,14 +118,9 @@ base::Result<Meter::Measured> Meter::measure(bool needs_full_codes, float target
         GRAPE_ASSIGN(const Totals remote, search_all(sample_.remote, ef));
         const RecallCurve::Step step{ef, static_cast<float>(typical.meter.recall()),
                                      static_cast<float>(remote.meter.recall())};
-        out.curve.steps.push_back(step);
-        costs.push_back(cost);
+        out.steps.push_back(step);
         if (ef < ef_min || !step.reaches(std::max(target, RecallCurve::default_target))) continue;
         if (step.reaches(1) || reached++ == kStepsBeyondTarget) break;
-    }
-    if (const RecallCurve::Step* const step = out.curve.step_for(0, ef_min)) {
-        out.cost = costs[static_cast<size_t>(step - out.curve.steps.data())];
-        out.reaches_target = step->reaches(RecallCurve::default_target);
     }
     return out;
 }
@@ -143,22 +131,13 @@ base::Status measure_recall(graph::GraphSegment& graph, const DistinctVectors& v
                             const ExactSample& sample, float target,
                             const std::function<bool()>& stop) {
     Meter meter(graph, vectors, sample, stop);
-    GRAPE_ASSIGN(Meter::Measured best, meter.measure(false, target));
-    const RecallCurve::Step* const step = best.curve.step_for(0, graph.defaults().ef);
+    GRAPE_ASSIGN(RecallCurve best, meter.measure(false, target));
     // Packed codes are meant to save memory, so searches keep them as long as they work.
-    const bool may_do_better =
-        graph.packer() != nullptr
-            ? step == nullptr
-            : graph.neighbours().bits != 0 && (!best.reaches_target || step->ef > kCheapEfMax);
-    if (may_do_better) {
-        GRAPE_ASSIGN(Meter::Measured full, meter.measure(true, target));
-        // Only searches with codes of neighbours adapt to hard queries, so a small gain is none.
-        const bool is_better = full.reaches_target == best.reaches_target
-                                   ? 2 * full.cost < best.cost
-                                   : full.reaches_target;
-        if (is_better) best = std::move(full);
+    if (graph.packer() != nullptr && best.step_for(0, graph.defaults().ef) == nullptr) {
+        GRAPE_ASSIGN(RecallCurve full, meter.measure(true, target));
+        if (full.step_for(0, graph.defaults().ef) != nullptr) best = std::move(full);
     }
-    graph.set_recall(std::move(best.curve));
+    graph.set_recall(std::move(best));
     return {};
 }
 

@@ -4,7 +4,6 @@
 #include "core/base/nomem.h"
 #include "core/index/graph/graph_builder.h"
 #include "core/index/graph/scale_training.h"
-#include "core/index/recall/format_choice.h"
 #include "core/index/recall/recall_measure.h"
 #include "core/index/recall/scale_choice.h"
 #include "core/index/upkeep/builds.h"
@@ -43,10 +42,9 @@ class GraphBuild {
     Status create_builder();
     bool gives_way();
     void use_all_cores();
-    uint64_t block_bytes_max() const;
-    bool has_fast_layout() const;
+    bool has_sketches() const;
     bool serve_searches();
-    Result<graph::ScratchMaker> hold_memory(graph::GraphBuildOptions& options);
+    Result<graph::ScratchMaker> hold_memory(const graph::GraphBuildOptions& options);
 
     Host& host_;
     const std::function<bool()> stop_;  // also true if the build gives way
@@ -96,10 +94,10 @@ Result<bool> GraphBuild::suits(const graph::CodeScale& scale) const {
         // The vectors that needed floats may be gone.
         if (base_->deleted.count() == 0) return true;
         GRAPE_ASSIGN(const auto best,
-                     recall::choose_scale(vectors_->distinct(), sample_, has_fast_layout()));
+                     recall::choose_scale(vectors_->distinct(), sample_, has_sketches()));
         return best.shape().has_floats;
     }
-    return recall::keeps_order(scale, vectors_->distinct(), sample_, has_fast_layout());
+    return recall::keeps_order(scale, vectors_->distinct(), sample_, has_sketches());
 }
 
 Result<bool> GraphBuild::prepare(bool anew) {
@@ -126,13 +124,11 @@ Result<bool> GraphBuild::prepare(bool anew) {
         vectors_->count() == old->segment->count() && !needs_packing(*old, settings())) {
         return false;
     }
-    // The sample is expensive, so it is not drawn if even the smallest graph does not fit.
-    graph::GraphBuildOptions least;
-    least.block_bytes_max = 0;
+    // The sample is expensive, so it is not drawn if the graph does not fit.
     shape_ = vectors_->distinct().shape;
-    GRAPE_TRY(hold_memory(least).status());
+    GRAPE_TRY(hold_memory({}).status());
     shape_.has_floats = true;
-    floats_fit_ = hold_memory(least).ok();
+    floats_fit_ = hold_memory({}).ok();
     GRAPE_ASSIGN(sample_, recall::draw_sample(vectors_->distinct(), stop_));
     if (reuses_) {
         GRAPE_ASSIGN(reuses_, suits(base_->segment->scale()));
@@ -154,7 +150,7 @@ Status GraphBuild::create_builder() {
         shape_ = from.graph->shape();
     } else {
         GRAPE_ASSIGN(options.scale,
-                     recall::choose_scale(vectors_->distinct(), sample_, has_fast_layout()));
+                     recall::choose_scale(vectors_->distinct(), sample_, has_sketches()));
         shape_ = options.scale->shape();
         if (shape_.has_floats && !floats_fit_) {
             // Bytes may still help, and the measured recall tells.
@@ -167,7 +163,6 @@ Status GraphBuild::create_builder() {
     linked_ = nodes.entries.size();
     kept_ = vectors_->distinct().size() - linked_;
     if (!shape_.has_floats) options.packing = settings().packing;
-    options.block_bytes_max = block_bytes_max();
     GRAPE_ASSIGN(graph::ScratchMaker scratch, hold_memory(options));
     options.threads = 2;
     thread_bytes_ = graph::GraphBuilder::memory(shape_, options, kept_ + linked_).other_bytes;
@@ -179,19 +174,10 @@ Status GraphBuild::create_builder() {
     return {};
 }
 
-// Codes of neighbours make a graph up to five times as large. Searches in memory are faster with
-// them only if the whole graph fits there. With placement `cold`, they save most of the reads.
-uint64_t GraphBuild::block_bytes_max() const {
-    if (settings().placement == storage::Placement::cold) return UINT64_MAX;
-    return host_.sizes.neighbour_codes_max / vectors_->distinct().size();
-}
-
 // If its codes are bytes.
-bool GraphBuild::has_fast_layout() const {
-    graph::GraphBuildOptions options;
-    options.packing = settings().packing;
-    options.block_bytes_max = block_bytes_max();
-    return graph::GraphBuilder::has_fast_layout(vectors_->distinct().shape, options);
+bool GraphBuild::has_sketches() const {
+    return settings().packing == vector::codes::Packing::none &&
+           graph::SketchFormat::of(vectors_->distinct().shape).bits != 0;
 }
 
 // Pauses the build for partitions, if searches would have to scan many vectors until its end. A
@@ -224,25 +210,18 @@ bool GraphBuild::serve_searches() {
 
 // Reserves the memory of the build. Nodes that do not fit into the budget are put into a mapped
 // scratch file. Vectors with `cold` placement must not be mapped, so their build fails instead.
-// If the rest is too much, the graph gets the compact layout, which needs no projection.
-Result<graph::ScratchMaker> GraphBuild::hold_memory(graph::GraphBuildOptions& options) {
+Result<graph::ScratchMaker> GraphBuild::hold_memory(const graph::GraphBuildOptions& options) {
     const uint64_t nodes = vectors_->distinct().size();
     const bool may_map = settings().placement != storage::Placement::cold;
     const uint64_t sources = vectors_->count() * GraphVectors::bytes_per_vector;
     memory_ = base::MemoryHold(host_.build_memory);
-    const auto least_bytes = [&] {
-        const auto needed = graph::GraphBuilder::memory(shape_, options, nodes);
-        return needed.other_bytes + sources + (may_map ? 0 : needed.block_bytes);
-    };
-    const auto fits = [&] { return least_bytes() <= host_.build_memory.bytes_max(); };
-    if (!fits()) options.block_bytes_max = 0;
-    if (!fits()) {
+    const auto needed = graph::GraphBuilder::memory(shape_, options, nodes);
+    const uint64_t least_bytes = needed.other_bytes + sources + (may_map ? 0 : needed.block_bytes);
+    if (least_bytes > host_.build_memory.bytes_max()) {
         // Builds get 3/16 of the limit (core/engine/memory_plan.cc).
         return Status::make_nomem("memory_bytes_max: too small to build a graph of ", nodes,
-                                  " vectors (minimum ", (least_bytes() / 3 * 16 >> 20) + 1,
-                                  " MiB)");
+                                  " vectors (minimum ", (least_bytes / 3 * 16 >> 20) + 1, " MiB)");
     }
-    const auto needed = graph::GraphBuilder::memory(shape_, options, nodes);
     GRAPE_TRY(memory_.grow(needed.other_bytes + sources, "graph"));
     const Status blocks = memory_.grow(needed.block_bytes, "graph");
     if (blocks.ok()) return graph::ScratchMaker();
@@ -314,7 +293,6 @@ Status GraphBuild::build(Progress& counts) {
 Status GraphBuild::write() {
     graph::BuiltGraph graph = builder_->take();
     builder_.reset();
-    graph.neighbours = recall::choose_format(graph, vectors_->distinct(), sample_, stop_);
     vectors_->add_unlinked(graph);
     GRAPE_ASSIGN(storage::BlobWriter* const out, file_->create());
     GRAPE_ASSIGN(const SectionLocation location, graph::write_graph_section(*out, graph));

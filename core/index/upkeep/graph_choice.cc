@@ -44,10 +44,8 @@ uint64_t vectors_of_tenants(const IndexChoice& choice) {
 
 // The nodes of a graph can be built in a mapped file, unless the placement is `cold`.
 bool fits_graph(const IndexChoice& choice, uint64_t graph_bytes_max) {
-    graph::GraphBuildOptions least;
-    least.block_bytes_max = 0;
     const auto needed =
-        graph::GraphBuilder::memory(dense::graph_shape(choice.settings), least, choice.vectors);
+        graph::GraphBuilder::memory(dense::graph_shape(choice.settings), {}, choice.vectors);
     const uint64_t others = needed.other_bytes + choice.vectors * GraphVectors::bytes_per_vector;
     const uint64_t unmapped = others + (choice.settings.is_cold() ? needed.block_bytes : 0);
     return others + needed.block_bytes <= graph_bytes_max &&

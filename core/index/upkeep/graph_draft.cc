@@ -46,7 +46,8 @@ Result<std::optional<dense::GraphState>> open_graph_draft(const Host& host, cons
         return std::optional(std::move(draft));
     };
     Result<std::optional<dense::GraphState>> opened = open();
-    if (opened.status().code() != base::Code::corrupt) return opened;
+    const base::Code code = opened.status().code();
+    if (code != base::Code::corrupt && code != base::Code::unsupported) return opened;
     return std::optional<dense::GraphState>();
 }
 

@@ -2,12 +2,12 @@
 #include <atomic>
 #include <initializer_list>
 
+#include "core/base/bytes.h"
 #include "core/base/check.h"
 #include "core/base/system/cpu.h"
 #include "core/base/system/machine.h"
 #include "core/vector/codes/code_distance.h"
-#include "core/vector/codes/neighbours.h"
-#include "core/vector/codes/packing.h"
+#include "core/vector/codes/packed_bits.h"
 #include "core/vector/codes/wide_codes.h"
 
 namespace grape::vector::codes {
@@ -71,12 +71,14 @@ CodeDistances bits_distances(Packing packing) {
                      packing == Packing::bits0_5 ? 5 : static_cast<size_t>(packing));
 }
 
-NeighbourDistances neighbour_distances(uint32_t bits) {
-    return kernel_at(best_code_kernels().neighbours, bits);
-}
-
-NeighbourFields neighbour_fields(uint32_t bits) {
-    return kernel_at(best_code_kernels().fields, bits);
+void put_fields(const uint8_t* fields, uint32_t dims, uint32_t bits, uint8_t* code) {
+    for (size_t group = 0; group < field_groups(dims); ++group) {
+        const auto eight = base::load_le<uint64_t>(fields + 8 * group);
+        for (uint32_t bit = 0; bit < bits; ++bit) {
+            *code++ = static_cast<uint8_t>(
+                (eight >> bit & 0x0101010101010101u) * 0x0102040810204080u >> 56);
+        }
+    }
 }
 
 CompareEntries compare_entries(uint32_t bits) {

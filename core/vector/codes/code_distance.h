@@ -45,21 +45,6 @@ enum class CodeTarget : uint8_t { scalar, sse41, avx2, avx512, vnni, neon, dotpr
 // The fastest kernel that this CPU supports.
 CodeDistances code_distances(CodeMeasure measure);
 
-// See neighbours.h.
-using NeighbourDistances = uint32_t (*)(const uint8_t* query, const uint8_t* codes,
-                                        const uint8_t* ahead, uint32_t distance, uint32_t bound,
-                                        uint32_t* distances);
-
-// Chooses the fields of a neighbour with the code `code`, one byte for each. `bytes` is a multiple
-// of 64, and `apart` is the difference between two levels. The products are those of twice the
-// levels with the difference of both codes, and with the code of the node, whose values are taken
-// relative to kCodeOrigin.
-struct FieldProducts {
-    int32_t with_difference = 0, with_node = 0;
-};
-using NeighbourFields = FieldProducts (*)(const uint8_t* node, const uint8_t* code, size_t bytes,
-                                          int apart, uint8_t* fields);
-
 // Multiplies `size` values by their factors and applies the Walsh-Hadamard transformation. `size`
 // is a power of two.
 using Hadamard = void (*)(float* values, const float* factors, size_t size);
@@ -69,28 +54,20 @@ struct SearchKernels {
     // See code_encode.h.
     void (*encode)(const float* values, const float* centres, size_t size, float per_step,
                    uint8_t* code);
-    // Writes the tables of a NeighbourQuery (neighbours.h) for the values of `code`, relative to
+    // Writes the tables of a query (entries.h) for the values of `code`, relative to
     // kCodeOrigin and multiplied by `per_unit`. Returns the sum of the rounded values.
     int32_t (*make_tables)(const uint8_t* code, size_t dims, float per_unit, uint8_t* tables);
     // The same for floats, whose greatest magnitude becomes the greatest value. Sets the factor.
     int32_t (*scale_to_tables)(const float* values, size_t dims, float* per_step, uint8_t* tables);
     // `others` are floats without alignment.
     void (*subtract)(const float* values, const uint8_t* others, size_t size, float* out);
-    // Insert positive numbers into a sorted list of `size`, and keep the smallest 16 or 32. They
-    // write that many places.
-    void (*insert[2])(double* list, size_t size, const double* entries, size_t count);
-    // The same for longer lists, which keep all numbers. It may write 8 further places. Null if
-    // moving the numbers one by one is faster.
-    void (*insert_long)(double* list, size_t size, const double* entries, size_t count);
 };
 const SearchKernels& search_kernels();
 
 // The kernels of one target. Constant data, as ../kernels.h requires.
 struct CodeKernels {
-    CodeDistances of[2];               // index: measure - 1
-    CodeDistances bits[5];             // index: packing - 1, then bits0_5 (packing.h)
-    NeighbourDistances neighbours[2];  // index: bits per dimension - 1 (neighbours.h)
-    NeighbourFields fields[2];         // the same
+    CodeDistances of[2];    // index: measure - 1
+    CodeDistances bits[5];  // index: packing - 1, then bits0_5 (packing.h)
     Hadamard hadamard;
     SearchKernels search;
     CompareEntries entries[2];  // index: bits per dimension - 1

@@ -17,9 +17,7 @@
 
 #include "core/vector/codes/code_distance.h"
 #include "core/vector/codes/entry_loops.h"
-#include "core/vector/codes/field_loops.h"
-#include "core/vector/codes/neighbour_loops.h"
-#include "core/vector/codes/packing.h"
+#include "core/vector/codes/packed_bits.h"
 #include "core/vector/codes/rotation_loops.h"
 #include "core/vector/codes/search_loops.h"
 
@@ -177,13 +175,8 @@ void score_bits(const uint8_t* query, const uint8_t* const* rows, size_t count, 
         {kCodeKernel<Simd, CodeSquares>, kCodeKernel<Simd, CodeDifferences>},                    \
             {score_bits<Simd, 1>, score_bits<Simd, 0>, score_bits<Simd, 2>, score_bits<Simd, 4>, \
              score_bits<Simd, -1>},                                                              \
-            {kNeighbourKernel<Lookup, 1>, kNeighbourKernel<Lookup, 2>},                          \
-            {choose_fields<1>, choose_fields<2>}, hadamard<Lookup>,                              \
-            {encode_values<Lookup>,                                                              \
-             make_tables<Lookup>,                                                                \
-             scale_to_tables<Lookup>,                                                            \
-             subtract_floats,                                                                    \
-             {insert_entries<Lookup, 16>, insert_entries<Lookup, 32>},                           \
-             Lookup::width > 16 ? insert_long<Lookup> : nullptr},                                \
+            hadamard<Lookup>,                                                                    \
+            {encode_values<Lookup>, make_tables<Lookup>, scale_to_tables<Lookup>,                \
+             subtract_floats},                                                                   \
             {compare_batch<Lookup, 1>, compare_batch<Lookup, 2>},                                \
     }

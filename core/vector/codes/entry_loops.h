@@ -1,5 +1,5 @@
 // The kernel of entries.h, as a template over the class `Lookup` of each target
-// (neighbour_loops.h). A table look-up needs the same byte of 16 codes in each lane of a register,
+// (lookup.h). A table look-up needs the same byte of 16 codes in each lane of a register,
 // so the kernel transposes 16 bytes of these codes at a time.
 //
 // In an anonymous namespace, and without calls to std functions, as ../kernels.h explains.
@@ -8,8 +8,8 @@
 
 #include <utility>
 
-#include "core/vector/codes/entries.h"
-#include "core/vector/codes/neighbour_loops.h"
+#include "core/vector/codes/code_distance.h"
+#include "core/vector/codes/lookup.h"
 
 namespace grape::vector::codes {
 namespace {
@@ -108,6 +108,17 @@ class EntrySums {
     Pairs both_[bits] = {}, odd_[bits] = {};
 };
 
+// Prefetches the first `count` of the entries, and removes them.
+[[gnu::always_inline]] inline void prefetch_some(ScatteredEntries& entries, uint32_t count) {
+    count = count < entries.count ? count : entries.count;
+    for (size_t at = 0; count != 0 && at < entries.bytes; at += kCodeLineBytes) {
+        for (uint32_t i = 0; i < count; ++i)
+            __builtin_prefetch(entries.first + at + entries.numbers[i] * entries.bytes);
+    }
+    entries.numbers += count;
+    entries.count -= count;
+}
+
 // Compares as many entries from `first` on as a register has bytes.
 template <class Lookup, int bits>
 [[gnu::always_inline]] inline uint64_t compare_part(const EntryQuery& query,
@@ -116,9 +127,16 @@ template <class Lookup, int bits>
     using Words = typename Lookup::Words;
     using Floats = typename Lookup::Floats;
     constexpr size_t width = Lookup::width, kAtOnce = width / 4;
-    constexpr size_t kBytesMax = kGroupsMax / kEntryStepBytes * kEntryStepBytes;
+    // The sums of so many bytes of a code fit into 16 bits.
+    constexpr size_t kBytesMax = 65535 / (4 * kTableOffset) / kEntryStepBytes * kEntryStepBytes;
     const uint8_t* const* const entries = batch.entries + first;
     const size_t code_bytes = query.code_bytes;
+    ScatteredEntries scattered = first == 0 ? scan.scattered : ScatteredEntries();
+    const auto per_step = static_cast<uint32_t>(
+        scattered.count == 0
+            ? 0
+            : scattered.count / uint32_t((code_bytes - 1) / kEntryStepBytes + 2) + 1);
+    prefetch_some(scattered, per_step);
     uint32_t numbers[width];
 #pragma GCC unroll 16
     for (size_t i = 0; i < width; ++i) {
@@ -141,6 +159,7 @@ template <class Lookup, int bits>
         for (; at < end; at += kEntryStepBytes) {
             prefetch(width * kEntryStepBytes);
             short_sums.add(entries, at, query.tables + at * 32 / bits);
+            prefetch_some(scattered, per_step);
         }
         short_sums.move_to(sums);
     }

@@ -1,4 +1,4 @@
-// Lookup: registers of 32 bytes for the kernels in neighbour_loops.h. Included only by files that
+// Lookup: registers of 32 bytes for the kernels in lookup.h. Included only by files that
 // are compiled for AVX2 or later. In an anonymous namespace, as ../kernels.h explains.
 // Thread-safe: pure functions.
 #pragma once
@@ -17,11 +17,6 @@ struct Lookup {
     using Words = uint32_t __attribute__((vector_size(32)));
     using Ints = int32_t __attribute__((vector_size(32)));
     using Floats = float __attribute__((vector_size(32)));
-    using Doubles = double __attribute__((vector_size(32)));
-    static void move_up(const Doubles& low, const Doubles& high, Doubles& one, Doubles& two) {
-        two = _mm256_permute2f128_pd(low, high, 0x21);
-        one = _mm256_shuffle_pd(two, high, 5);
-    }
     static void repeat(const uint8_t* from, Bytes& out) {
         out = reinterpret_cast<Bytes>(
             _mm256_broadcastsi128_si256(_mm_load_si128(reinterpret_cast<const __m128i*>(from))));

@@ -1,5 +1,5 @@
 // The Walsh-Hadamard transformation for rotation.h, as a template over the class `Lookup` of each
-// target (neighbour_loops.h). All targets add the same numbers in the same order.
+// target (lookup.h). All targets add the same numbers in the same order.
 //
 // In an anonymous namespace, and without calls to std functions, as ../kernels.h explains.
 // Thread-safe: pure functions.

@@ -1,12 +1,12 @@
-// Kernels that prepare a query and keep the frontier of a search (SearchKernels in
-// code_distance.h), as templates over the class `Lookup` of each target (neighbour_loops.h).
+// Kernels that prepare a query (SearchKernels in code_distance.h), as templates over the class
+// `Lookup` of each target (lookup.h).
 //
 // In an anonymous namespace, and without calls to std functions, as ../kernels.h explains.
 // Thread-safe: pure functions.
 #pragma once
 
 #include "core/vector/codes/code_encode.h"
-#include "core/vector/codes/neighbour_loops.h"
+#include "core/vector/codes/lookup.h"
 
 namespace grape::vector::codes {
 namespace {
@@ -53,7 +53,7 @@ template <class Lookup>
     for (size_t i = 0; i < Lookup::width; ++i) place[i] = static_cast<uint8_t>(i);
 #pragma GCC unroll 4
     for (uint8_t first = 0; first < 64; first += Lookup::width) {
-        Bytes sums = Bytes{} + kNeighbourOffset;
+        Bytes sums = Bytes{} + kTableOffset;
 #pragma GCC unroll 4
         for (uint8_t bit = 0; bit < 4; ++bit) {
             Bytes value;
@@ -88,7 +88,7 @@ template <class Lookup>
 int32_t make_tables(const uint8_t* code, size_t dims, float per_unit, uint8_t* tables) {
     return tables_of<Lookup>(dims, tables, [=](size_t d) {
         const float scaled = static_cast<float>(code[d] - kCodeOrigin) * per_unit;
-        return static_cast<int>(scaled + (kNeighbourValueMax + 0.5F)) - kNeighbourValueMax;
+        return static_cast<int>(scaled + (kTableValueMax + 0.5F)) - kTableValueMax;
     });
 }
 
@@ -99,7 +99,7 @@ int32_t scale_to_tables(const float* values, size_t dims, float* per_step, uint8
         const int32_t size = __builtin_bit_cast(int32_t, values[d]) & INT32_MAX;
         most = size > most ? size : most;
     }
-    const float factor = *per_step = kNeighbourValueMax / __builtin_bit_cast(float, most);
+    const float factor = *per_step = kTableValueMax / __builtin_bit_cast(float, most);
     return tables_of<Lookup>(dims, tables, [=](size_t d) {
         return static_cast<int>(values[d] * factor + (kCodeOrigin + 0.5F)) - kCodeOrigin;
     });
@@ -110,78 +110,6 @@ inline void subtract_floats(const float* values, const uint8_t* others, size_t s
         float other = 0;
         __builtin_memcpy(&other, others + i * sizeof(other), sizeof(other));
         out[i] = values[i] - other;
-    }
-}
-
-// Returns a part of a sorted list after two numbers were inserted. `before` is the part before it.
-template <class Lookup, class Doubles>
-[[gnu::always_inline]] inline Doubles merged(const Doubles& before, const Doubles& part,
-                                             const Doubles& low, const Doubles& high) {
-    Doubles one_up, two_up;
-    Lookup::move_up(before, part, one_up, two_up);
-    two_up = smaller<Lookup>(larger<Lookup>(two_up, high), part);
-    return smaller<Lookup>(larger<Lookup>(one_up, low), two_up);
-}
-
-// The list stays in registers, and there is no branch that the CPU could predict wrongly. Each step
-// merges it with two new entries, because it has to wait for the results of the step before.
-template <class Lookup, size_t places>
-void insert_entries(double* list, size_t size, const double* entries, size_t count) {
-    using Doubles = typename Lookup::Doubles;
-    constexpr size_t kAtOnce = Lookup::width / sizeof(double), kParts = places / kAtOnce;
-    constexpr double kNone = __builtin_huge_val();
-    Doubles parts[kParts], left = static_cast<double>(static_cast<int>(size)) - Doubles{};
-    for (size_t i = 0; i < kAtOnce; ++i) left[i] -= static_cast<double>(i);
-#pragma GCC unroll 16
-    for (size_t k = 0; k < kParts; ++k) {
-        __builtin_memcpy(&parts[k], list + k * kAtOnce, sizeof(Doubles));
-        parts[k] = left > static_cast<double>(k * kAtOnce) ? parts[k] : kNone - Doubles{};
-    }
-    const auto merge = [&parts](const Doubles& first, const Doubles& second) {
-        const Doubles low = smaller<Lookup>(first, second), high = larger<Lookup>(first, second);
-#pragma GCC unroll 16
-        for (size_t done = 0; done < kParts; ++done) {
-            const size_t k = kParts - 1 - done;  // from the end, so that no part needs a copy
-            parts[k] = merged<Lookup>(k == 0 ? Doubles{} : parts[k - 1], parts[k], low, high);
-        }
-    };
-    const double none = kNone;
-    for (size_t i = 0; i < count; i += 2) {
-        const double* const second = i + 1 < count ? entries + i + 1 : &none;
-        merge(entries[i] - Doubles{}, *second - Doubles{});
-    }
-#pragma GCC unroll 16
-    for (size_t k = 0; k < kParts; ++k) {
-        __builtin_memcpy(list + k * kAtOnce, &parts[k], sizeof(Doubles));
-    }
-}
-
-// Each pass through the list inserts four entries.
-template <class Lookup>
-void insert_long(double* list, size_t size, const double* entries, size_t count) {
-    using Doubles = typename Lookup::Doubles;
-    constexpr size_t kAtOnce = Lookup::width / sizeof(double);
-    const double none = __builtin_huge_val();
-    const Doubles nones = none - Doubles{};
-    for (size_t at = size; at < size + count + kAtOnce; at += kAtOnce)
-        __builtin_memcpy(list + (at < size + count ? at : size + count), &nones, sizeof(nones));
-    for (size_t i = 0; i < count; i += 4) {
-        const auto entry = [&](size_t k) {
-            return *(i + k < count ? entries + i + k : &none) - Doubles{};
-        };
-        const Doubles a = entry(0), b = entry(1), c = entry(2), d = entry(3);
-        const Doubles low = smaller<Lookup>(a, b), high = larger<Lookup>(a, b);
-        const Doubles next_low = smaller<Lookup>(c, d), next_high = larger<Lookup>(c, d);
-        Doubles before = {}, next_before = {};
-        for (size_t at = 0; at < size + count; at += kAtOnce) {
-            Doubles part;
-            __builtin_memcpy(&part, list + at, sizeof(part));
-            const Doubles next = merged<Lookup>(before, part, low, high);
-            const Doubles last = merged<Lookup>(next_before, next, next_low, next_high);
-            __builtin_memcpy(list + at, &last, sizeof(last));
-            before = part;
-            next_before = next;
-        }
     }
 }
 

@@ -1,12 +1,12 @@
-// The classes `Simd` (code_loops.h) and `Lookup` (neighbour_loops.h) for AVX-512. Included only by
+// The classes `Simd` (code_loops.h) and `Lookup` (lookup.h) for AVX-512. Included only by
 // files that are compiled for it. In an anonymous namespace, as ../kernels.h explains.
 // Thread-safe: pure functions.
 #pragma once
 
 #include <immintrin.h>
 
+#include "core/vector/codes/lookup.h"
 #include "core/vector/codes/lookup_avx2.h"
-#include "core/vector/codes/neighbour_loops.h"
 
 namespace grape::vector::codes {
 namespace {
@@ -58,12 +58,6 @@ struct WideLookup {
     using Words = uint32_t __attribute__((vector_size(64)));
     using Ints = int32_t __attribute__((vector_size(64)));
     using Floats = float __attribute__((vector_size(64)));
-    using Doubles = double __attribute__((vector_size(64)));
-    static void move_up(const Doubles& low, const Doubles& high, Doubles& one, Doubles& two) {
-        const __m512i first = _mm512_castpd_si512(low), second = _mm512_castpd_si512(high);
-        one = _mm512_castsi512_pd(_mm512_alignr_epi64(second, first, 7));
-        two = _mm512_castsi512_pd(_mm512_alignr_epi64(second, first, 6));
-    }
     static void repeat(const uint8_t* from, Bytes& out) {
         out = reinterpret_cast<Bytes>(
             _mm512_broadcast_i32x4(_mm_load_si128(reinterpret_cast<const __m128i*>(from))));
@@ -84,69 +78,6 @@ struct WideLookup {
                                                           reinterpret_cast<__m512i>(index)));
     }
 };
-
-// Not inlined, because its stack frame would slow down score_wide().
-template <int bits>
-[[gnu::noinline]] uint32_t score_long(const uint8_t* query, const uint8_t* codes,
-                                      const uint8_t* ahead, uint32_t distance, uint32_t bound,
-                                      uint32_t* distances) {
-    return score_neighbours<Lookup, bits>(query, codes, ahead, distance, bound, distances);
-}
-
-// The 32 neighbours fill only half of a register, so each step takes two groups with one bit, or
-// both bits of one group.
-template <int bits>
-uint32_t score_wide(const uint8_t* query, const uint8_t* codes, const uint8_t* ahead,
-                    uint32_t distance, uint32_t bound, uint32_t* distances) {
-    NeighbourQuery facts;
-    __builtin_memcpy(&facts, query, sizeof(facts));
-    if (facts.groups > kGroupsMax)
-        return score_long<bits>(query, codes, ahead, distance, bound, distances);
-    using Pairs = WideLookup::Pairs;
-    using Words = WideLookup::Words;
-    const uint8_t* tables = query + kCodeLineBytes;
-    const auto table = [&](size_t at) {
-        const auto* const from = reinterpret_cast<const __m128i*>(tables + at);
-        const __m512i first = _mm512_broadcast_i32x4(_mm_load_si128(from));
-        return bits == 2 ? first
-                         : _mm512_mask_broadcast_i32x4(first, 0xFF00, _mm_load_si128(from + 2));
-    };
-    Pairs both = {}, odd = {};
-    const auto step = [&] {
-        __builtin_prefetch(ahead);
-        const __m512i nibble = _mm512_set1_epi8(15), code = _mm512_loadu_si512(codes);
-        const __m512i low = _mm512_and_si512(code, nibble);
-        const __m512i high = _mm512_and_si512(_mm512_srli_epi16(code, 4), nibble);
-        const auto sum = reinterpret_cast<Pairs>(_mm512_add_epi8(
-            _mm512_shuffle_epi8(table(0), low), _mm512_shuffle_epi8(table(16), high)));
-        both += sum;
-        odd += sum >> 8;
-        codes += 64, ahead += 64, tables += 64 / bits;
-    };
-    uint32_t steps = facts.groups * bits / 2;
-    for (; steps >= 4; steps -= 4) step(), step(), step(), step();
-    for (; steps != 0; --steps) step();
-    const auto evens = reinterpret_cast<__m512i>(both - (odd << 8));
-    const auto odds = reinterpret_cast<__m512i>(odd);
-    const auto low = reinterpret_cast<Words>(_mm512_shuffle_i64x2(evens, odds, 0x44));
-    const auto high = reinterpret_cast<Words>(_mm512_shuffle_i64x2(evens, odds, 0xEE));
-    const Words sums[2] = {(low & 0xFFFF) + ((high & 0xFFFF) << (bits - 1)),
-                           (low >> 16) + ((high >> 16) << (bits - 1))};
-    uint32_t near = 0;
-    for (size_t i = 0; i < 2; ++i) {
-        const auto out = reinterpret_cast<__m512i>(
-            estimates_of<WideLookup>(facts, codes + 64 * i, distance, sums[i]));
-        _mm512_storeu_si512(distances + 16 * i, out);
-        near |= uint32_t{_mm512_cmplt_epu32_mask(out, _mm512_set1_epi32(static_cast<int>(bound)))}
-                << 16 * i;
-    }
-    return near;
-}
-
-template <>
-constexpr NeighbourDistances kNeighbourKernel<WideLookup, 1> = score_wide<1>;
-template <>
-constexpr NeighbourDistances kNeighbourKernel<WideLookup, 2> = score_wide<2>;
 
 }  // namespace
 }  // namespace grape::vector::codes

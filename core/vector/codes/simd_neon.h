@@ -1,4 +1,4 @@
-// The classes `Simd` (code_loops.h) and `Lookup` (neighbour_loops.h) for 64-bit ARM. Files that are
+// The classes `Simd` (code_loops.h) and `Lookup` (lookup.h) for 64-bit ARM. Files that are
 // compiled for its dot products get these instructions. In an anonymous namespace, as ../kernels.h
 // explains.
 // Thread-safe: pure functions.
@@ -80,15 +80,8 @@ struct Lookup : Lookup16 {
         out = reinterpret_cast<Bytes>(
             vqtbl1q_u8(reinterpret_cast<uint8x16_t>(table), reinterpret_cast<uint8x16_t>(index)));
     }
-    static void move_up(const Doubles& low, const Doubles& high, Doubles& one, Doubles& two) {
-        one = vextq_f64(low, high, 1);
-        two = low;
-    }
-    static Doubles smaller(Doubles a, Doubles b) { return vminnmq_f64(a, b); }
-    static Doubles larger(Doubles a, Doubles b) { return vmaxnmq_f64(a, b); }
     static Floats smaller(Floats a, Floats b) { return vminnmq_f32(a, b); }
     static Floats larger(Floats a, Floats b) { return vmaxnmq_f32(a, b); }
-    static Ints smaller(Ints a, Ints b) { return vminq_s32(a, b); }
     static Pairs add_odd(Pairs sums, Pairs bytes) { return vsraq_n_u16(sums, bytes, 8); }
 };
 

@@ -47,8 +47,9 @@ class Disk final : public storage::Blob {
     mutable Ranges arrived_;
 };
 
-void expect_few_rounds(const GraphBuildOptions& options, bool ignores_packing = false) {
-    const TestVectors vectors = make_vectors(graph_shape(64), 4000, 2, 20);
+void expect_few_rounds(const GraphShape& shape, const GraphBuildOptions& options = {},
+                       bool ignores_packing = false) {
+    const TestVectors vectors = make_vectors(shape, 4000, 2, 20);
     GraphFiles files;
     const auto section = files.write(build_graph(vectors, options));
     const auto disk = std::make_shared<Disk>(files.blob(section, storage::Placement::pinned));
@@ -76,16 +77,15 @@ void expect_few_rounds(const GraphBuildOptions& options, bool ignores_packing = 
     EXPECT_LT(requested[1], requested[0] * 13 / 10);
 }
 
-TEST(DiskRounds, a_graph_of_the_fast_layout_requests_its_next_nodes) {
-    expect_few_rounds({});
+TEST(DiskRounds, a_graph_with_sketches_requests_its_next_nodes) {
+    expect_few_rounds(graph_shape(64));
 }
 
-TEST(DiskRounds, a_compact_graph_requests_the_neighbours_of_a_node_together) {
+TEST(DiskRounds, a_graph_without_sketches_requests_the_neighbours_of_a_node_together) {
     GraphBuildOptions options;
-    options.block_bytes_max = 0;
-    expect_few_rounds(options);
+    expect_few_rounds(graph_shape(64, Distance::manhattan));
     options.packing = vector::codes::Packing::bits1;
-    expect_few_rounds(options, true);
+    expect_few_rounds(graph_shape(64), options, true);
 }
 
 TEST(DiskRounds, a_file_requests_what_it_reads_for_vectors_of_any_size) {

@@ -23,23 +23,19 @@ TEST_F(Graphs, are_made_by_optimize_and_found_again) {
     EXPECT_EQ(info(database).graphs_started, 0u) << "a graph of everything was made again";
 }
 
-TEST_F(Graphs, have_the_fast_layout_while_it_fits) {
+TEST_F(Graphs, keep_their_sketches_when_they_grow) {
     dim = 32;
-    snapshot::Sizes sizes = sizes_for_graphs();
-    sizes.neighbour_codes_max = 1'500'000;
-    TestDatabase database(path(), sizes);
+    TestDatabase database(path(), sizes_for_graphs());
     make(database);
-    uint64_t count = 0;
-    for (const char* layout : {"fast", "compact"}) {
+    for (const uint64_t count : {0u, 2200u}) {
         put(database, count, 2200);
-        count += 2200;
-        mark(database, 0, count);
+        mark(database, 0, count + 2200);
         database.run(R"({"optimize": {}})");
         database.ask<reply::WriteReply>(deletion("a", 100, 300));
         database.reopen();
         const auto graphs = database.ask<reply::CollectionInfo>(request::GetCollection{"a"}).graphs;
         ASSERT_EQ(graphs.size(), 1u);
-        EXPECT_EQ(graphs[0].layout, layout);
+        EXPECT_EQ(graphs[0].layout, "fast");
         EXPECT_EQ(graphs[0].file_bytes, std::filesystem::file_size(graph_files().at(0)));
         expect_right(database);
         expect_right_filtered(database);

@@ -33,7 +33,7 @@ uint32_t reached_nodes(const Blocks& blocks, const std::vector<uint32_t>& entry_
 
 void expect_sound(const BuiltGraph& graph) {
     const uint32_t count = graph.blocks.shape.count;
-    EXPECT_EQ(reached_nodes(graph.blocks, graph.entry_points), count);
+    EXPECT_EQ(reached_nodes(graph.blocks, graph.entrances.nodes), count);
     std::vector<uint32_t> order = graph.order;
     std::sort(order.begin(), order.end());
     ASSERT_EQ(order.size(), count);
@@ -58,7 +58,8 @@ std::string content_of(GraphFiles& files, const BuiltGraph& graph) {
 TEST(GraphBuilder, reaches_every_node) {
     for (const uint32_t count : {1u, 2u, 31u, 32u, 33u, 255u, 256u, 257u, 5000u}) {
         SCOPED_TRACE(count);
-        expect_sound(build_graph(make_vectors(graph_shape(12), count, count)));
+        for (const uint32_t dim : {12u, 32u})
+            expect_sound(build_graph(make_vectors(graph_shape(dim), count, count)));
     }
 }
 
@@ -99,7 +100,7 @@ TEST(GraphBuilder, stands_extreme_values) {
 }
 
 TEST(GraphBuilder, gives_the_same_graph_with_any_number_of_threads) {
-    const TestVectors vectors = make_vectors(graph_shape(20), 4000, 4);
+    const TestVectors vectors = make_vectors(graph_shape(40), 4000, 4);
     std::string first;
     for (const uint32_t threads : {1u, 2u, 5u}) {
         GraphBuildOptions options;
@@ -116,7 +117,7 @@ TEST(GraphBuilder, gives_the_same_graph_with_any_number_of_threads) {
 }
 
 TEST(GraphBuilder, goes_on_after_it_was_stopped) {
-    const TestVectors vectors = make_vectors(graph_shape(20), 3000, 5);
+    const TestVectors vectors = make_vectors(graph_shape(40), 3000, 5);
     GraphFiles files;
     const std::string whole = content_of(files, build_graph(vectors));
     for (const uint32_t threads : {1u, 3u}) {
@@ -177,7 +178,7 @@ TEST(GraphBuilder, refuses_options_out_of_bounds) {
 
 // Reuses a graph of 4000 vectors after deleting a quarter of them and adding 2000 others.
 TEST(GraphBuilder, goes_on_from_an_old_graph) {
-    const TestVectors vectors = make_vectors(graph_shape(16), 6000, 8, 100);
+    const TestVectors vectors = make_vectors(graph_shape(32), 6000, 8, 100);
     const GraphShape shape = vectors.shape;
     auto first = GraphBuilder::create(shape, {}, vectors.entries(0, 4000), vectors.reader());
     ASSERT_TRUE((*first)->run().ok());

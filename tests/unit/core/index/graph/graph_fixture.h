@@ -99,6 +99,14 @@ inline BuiltGraph build_graph(const TestVectors& vectors, const GraphBuildOption
     return (*builder)->take();
 }
 
+// Searches of the graph then compare the codes of all nodes that they meet.
+inline BuiltGraph without_sketches(BuiltGraph graph) {
+    graph.sketcher.reset();
+    graph.entrances.ends.clear();
+    graph.defaults = {};
+    return graph;
+}
+
 // Writes and opens graph sections, in files or in memory.
 class GraphFiles {
   public:

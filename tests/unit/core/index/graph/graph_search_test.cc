@@ -306,7 +306,7 @@ TEST(GraphSearch, every_placement_gives_the_same_answers) {
              {storage::Placement::pinned, storage::Placement::cached, storage::Placement::cold}) {
             const auto segment = files.open(section, vectors.shape, placement);
             ASSERT_TRUE(segment->verify().ok());
-            ASSERT_EQ(segment->memory() == nullptr, placement == storage::Placement::cold);
+            ASSERT_EQ(!segment->is_in_memory(), placement == storage::Placement::cold);
             GraphTester tester(vectors);
             for (size_t query = 0; query < vectors.queries.size(); ++query) {
                 const auto answer = tester.search(*segment, query, 10, change);

@@ -51,7 +51,7 @@ TEST(GraphSegment, gives_back_what_was_written) {
         ASSERT_EQ(entries[node].version, wanted.version);
         ASSERT_EQ(*segment->find(wanted.row), node);
         ASSERT_EQ(*segment->find(wanted.row + 1), kNoNode);
-        const auto block = segment->blocks(node, 1);
+        const auto block = segment->blocks().read(node, 1);
         ASSERT_EQ(std::memcmp(block->bytes().data(), graph.blocks.code(graph.order[node]),
                               vectors.shape.code_bytes()),
                   0);
@@ -92,6 +92,18 @@ TEST(GraphSegment, refuses_a_section_of_another_vector) {
     EXPECT_EQ(code(graph_shape(31)), Code::corrupt);
     EXPECT_EQ(code(graph_shape(30, Distance::dot)), Code::corrupt);
     EXPECT_EQ(code(graph_shape(30, Distance::euclid, Datatype::f16)), Code::corrupt);
+}
+
+TEST(GraphSegment, tells_an_earlier_version_from_damage) {
+    const TestVectors vectors = make_vectors(graph_shape(4), 5, 4, 1);
+    GraphFiles files;
+    const auto section = files.write(build_graph(vectors));
+    std::string content = files.content(section);
+    for (uint32_t version = 0; version < 12; ++version) {
+        base::store_le(content.data() + 4, version);
+        const Code other = version >= 4 && version < 9 ? Code::unsupported : Code::corrupt;
+        EXPECT_EQ(use(files, vectors, content, section.location), version == 9 ? Code::ok : other);
+    }
 }
 
 TEST(GraphSegment, refuses_a_place_that_does_not_fit) {
@@ -137,6 +149,7 @@ TEST(GraphSegment, stands_hostile_bytes) {
             std::string damaged = content;
             damaged[at] = static_cast<char>(damaged[at] ^ change);
             const Code code = use(files, vectors, damaged, section.location);
+            if (at == 4 && change == 1) continue;  // version 8
             refused += code == Code::corrupt ? 1 : 0;
             EXPECT_TRUE(code == Code::ok || code == Code::corrupt) << at;
             EXPECT_TRUE(at >= 40 || code == Code::corrupt) << at;
@@ -209,9 +222,9 @@ TEST(GraphSegment, check_all_leaves_nothing_to_searches) {
     GraphFiles files(folder);
     const auto good = files.write(build_graph(vectors));
     const auto cached = files.open(good, vectors.shape, storage::Placement::cached);
-    EXPECT_FALSE(cached->all_checked());
+    EXPECT_FALSE(cached->blocks().all_checked());
     EXPECT_TRUE(cached->check_all().ok());
-    EXPECT_TRUE(cached->all_checked());
+    EXPECT_TRUE(cached->blocks().all_checked());
     EXPECT_TRUE(files.open(good, vectors.shape, storage::Placement::pinned)->check_all().ok());
     EXPECT_TRUE(files.open(good, vectors.shape, storage::Placement::cold)->check_all().ok());
     std::filesystem::remove_all(folder);

@@ -81,9 +81,10 @@ TEST(PackedGraph, every_placement_gives_the_same_answers) {
     std::vector<uint32_t> rows;
     for (uint32_t i = 0; i < 2000; i += 3) rows.push_back(TestVectors::row(i));
     GraphTester tester(vectors);
-    GraphBuildOptions options;
-    options.block_bytes_max = 0;
-    const auto plain = files.open(files.write(build_graph(vectors, options)), vectors.shape);
+    // The same links, with codes that are not packed.
+    BuiltGraph unpacked = build_graph(vectors, packed_by(Packing::bits1));
+    unpacked.packer.reset();
+    const auto plain = files.open(files.write(unpacked), vectors.shape);
     for (const Packing packing : {Packing::bits1, Packing::bits1_5, Packing::bits0_5}) {
         const auto section = files.write(build_graph(vectors, packed_by(packing)), 100);
         const auto pinned = files.open(section, vectors.shape, Placement::pinned);
@@ -134,52 +135,6 @@ TEST(PackedGraph, continues_as_a_graph_with_another_packing) {
         EXPECT_EQ(segment->count(), 2000u);
         ASSERT_TRUE(segment->verify().ok());
         EXPECT_GE(GraphTester(vectors).recall(*segment, 10), 0.95);
-    }
-}
-
-// Gives a section a packing of earlier versions, with zeros for its own parts.
-std::string with_old_packing(const std::string& content, const GraphShape& shape,
-                             uint32_t packing) {
-    GraphHeader header;
-    EXPECT_TRUE(decode_header(base::as_bytes(content), &header));
-    const GraphLayout from(header, shape);
-    header.packing = packing;
-    const GraphLayout to(header, shape);
-    const size_t bytes = shape.code_bytes();
-    EXPECT_EQ(to.block.code_bytes, packing == 9 ? 8 + bytes / 16 : bytes >> (packing - 4));
-    EXPECT_EQ((to.rows - to.packer) / bytes, packing == 9 ? 1u : 256u);
-    std::string out = encode_header(header);
-    const auto copy = [&](uint64_t place, uint64_t first, uint64_t end) {
-        out.resize(static_cast<size_t>(place));
-        out.append(content, static_cast<size_t>(first), static_cast<size_t>(end - first));
-    };
-    copy(to.centres, from.centres, from.packer);
-    copy(to.rows, from.rows, from.blocks);
-    for (uint64_t node = 0; node < header.count; ++node) {
-        const uint64_t block = from.blocks + node * from.block.stride();
-        copy(to.blocks + node * to.block.stride() + to.block.links_at(),
-             block + from.block.links_at(), block + from.block.stride());
-    }
-    copy(to.codes, from.codes, from.end);
-    return out;
-}
-
-TEST(PackedGraph, with_an_old_packing_is_searched_unpacked_and_continues_with_bits) {
-    const TestVectors vectors = make_vectors(graph_shape(70), 1000, 7);
-    GraphFiles files;
-    const std::string content =
-        files.content(files.write(build_graph(vectors, packed_by(Packing::bits1))));
-    for (uint32_t packing = 5; packing <= 9; ++packing) {
-        const std::string old = with_old_packing(content, vectors.shape, packing);
-        const auto segment = files.open(files.write_raw(old, {0, old.size()}), vectors.shape);
-        ASSERT_TRUE(segment != nullptr && segment->verify().ok());
-        EXPECT_EQ(segment->codes_name(), "bytes");
-        EXPECT_GE(GraphTester(vectors).recall(*segment, 10), 0.99);
-        auto builder =
-            GraphBuilder::create(vectors.shape, packed_by(Packing::bits2), {}, {}, {segment, {}});
-        ASSERT_TRUE((*builder)->run().ok());
-        const auto next = files.open(files.write((*builder)->take()), vectors.shape);
-        EXPECT_GE(GraphTester(vectors).recall(*next, 10), 0.95);
     }
 }
 

@@ -7,7 +7,6 @@
 #include <random>
 #include <vector>
 
-#include "core/vector/codes/neighbours.h"
 #include "tests/unit/core/vector/codes/target_kernels.h"
 
 namespace grape::vector::codes {
@@ -19,13 +18,12 @@ struct alignas(16) EntryTable {
 
 struct EntryCase {
     EntryCase(std::mt19937_64& random, uint32_t bits, uint32_t dims) {
-        const uint32_t groups = neighbour_groups(dims);
+        const uint32_t groups = field_groups(dims);
         tables.resize(2 * (groups + kEntryStepBytes));
         // The sums of the largest case would overflow 16 bits.
         for (size_t i = 0; i < size_t{2} * groups; ++i) {
             for (uint8_t& sum : tables[i].sums)
-                sum =
-                    static_cast<uint8_t>(2 * kNeighbourOffset - random() % (dims > 5000 ? 2 : 121));
+                sum = static_cast<uint8_t>(2 * kTableOffset - random() % (dims > 5000 ? 2 : 121));
         }
         query = {tables.front().sums, groups * bits, dims % 2 == 0 ? 1.0F : 0.0F, 0.25F, 1000};
         std::uniform_real_distribution<float> number(-50, 50);

@@ -4,10 +4,9 @@
 #include <algorithm>
 #include <cmath>
 #include <random>
-#include <span>
 #include <vector>
 
-#include "core/vector/codes/neighbours.h"
+#include "core/vector/codes/code_distance.h"
 
 namespace grape::vector::codes {
 namespace {
@@ -43,12 +42,12 @@ TEST(SearchKernels, encode_values_in_the_same_way) {
 TEST(SearchKernels, make_tables_with_all_sums_of_four_values) {
     std::mt19937_64 random(2);
     for (const uint32_t dims : {1u, 16u, 100u, 256u, 784u}) {
-        std::vector<int> values(size_t{8} * neighbour_groups(dims));
-        std::vector<uint8_t> code, wanted(4 * values.size(), kNeighbourOffset);
+        std::vector<int> values(size_t{8} * field_groups(dims));
+        std::vector<uint8_t> code, wanted(4 * values.size(), kTableOffset);
         std::vector<float> floats, centre;
         int sum = 0;
         for (uint32_t d = 0; d < dims; ++d) {
-            sum += values[d] = static_cast<int>(d == 0 ? 0 : random() % 31) - kNeighbourValueMax;
+            sum += values[d] = static_cast<int>(d == 0 ? 0 : random() % 31) - kTableValueMax;
             centre.push_back(static_cast<float>(random() % 100));
             floats.push_back(centre[d] + static_cast<float>(2 * values[d]));
             code.push_back(static_cast<uint8_t>(kCodeOrigin + 4 * values[d]));
@@ -70,50 +69,6 @@ TEST(SearchKernels, make_tables_with_all_sums_of_four_values) {
             EXPECT_EQ(kernels->scale_to_tables(rest.data(), dims, &per_step, tables.data()), sum);
             EXPECT_EQ(per_step, 0.5F);
             EXPECT_EQ(tables, wanted) << dims;
-        }
-    }
-}
-
-TEST(SearchKernels, insert_into_long_lists_in_order) {
-    std::mt19937_64 random(2);
-    for (size_t round = 0; round < 400; ++round) {
-        const size_t size = random() % 200, count = 1 + random() % 32;
-        std::vector<double> given(size + count + 8), entries(count);
-        for (double& each : given) each = static_cast<double>(1 + random() % 300);
-        for (double& each : entries) each = static_cast<double>(1 + random() % 300);
-        std::ranges::sort(std::span(given).first(size));
-        std::vector<double> wanted = entries;
-        wanted.insert(wanted.end(), given.data(), given.data() + size);
-        std::ranges::sort(wanted);
-        for (const SearchKernels* kernels : all_search_kernels()) {
-            if (kernels->insert_long == nullptr) continue;
-            std::vector<double> list = given;
-            kernels->insert_long(list.data(), size, entries.data(), count);
-            list.resize(wanted.size());
-            EXPECT_EQ(list, wanted);
-        }
-    }
-}
-
-TEST(SearchKernels, keep_the_smallest_entries_in_order) {
-    std::mt19937_64 random(3);
-    for (size_t round = 0; round < 400; ++round) {
-        const size_t places = size_t{16} << round % 2;
-        const size_t size = random() % (places + 1), count = random() % 33;
-        // The places after the list contain numbers, too.
-        std::vector<double> given(places), entries(count);
-        for (double& each : given) each = static_cast<double>(1 + random() % 50);
-        for (double& each : entries) each = static_cast<double>(1 + random() % 50);
-        std::ranges::sort(std::span(given).first(size));
-        std::vector<double> wanted = entries;
-        wanted.insert(wanted.end(), given.data(), given.data() + size);
-        std::ranges::sort(wanted);
-        wanted.resize(std::min(places, size + count));
-        for (const SearchKernels* kernels : all_search_kernels()) {
-            std::vector<double> list = given;
-            kernels->insert[round % 2](list.data(), size, entries.data(), count);
-            list.resize(wanted.size());
-            EXPECT_EQ(list, wanted);
         }
     }
 }

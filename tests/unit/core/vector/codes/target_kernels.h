@@ -2,7 +2,7 @@
 // support the target, or if there is no such kernel. Thread-safe: pure functions.
 #pragma once
 
-#include "core/vector/codes/packing.h"
+#include "core/vector/codes/packed_bits.h"
 
 namespace grape::vector::codes {
 
@@ -21,14 +21,6 @@ inline CodeDistances code_distances_for(CodeTarget target, CodeMeasure measure) 
 inline CodeDistances bits_distances_for(CodeTarget target, Packing packing) {
     return kernel_for(target, &CodeKernels::bits,
                       packing == Packing::bits0_5 ? 5 : static_cast<size_t>(packing));
-}
-
-inline NeighbourDistances neighbour_distances_for(CodeTarget target, uint32_t bits) {
-    return kernel_for(target, &CodeKernels::neighbours, bits);
-}
-
-inline NeighbourFields neighbour_fields_for(CodeTarget target, uint32_t bits) {
-    return kernel_for(target, &CodeKernels::fields, bits);
 }
 
 inline Hadamard hadamard_kernel_for(CodeTarget target) {

@@ -1,5 +1,4 @@
-// Graphs with codes of neighbours: all formats, filters and deletions, tuning, and damaged files.
-#include "core/index/recall/format_choice.h"
+// Graphs with sketches: all formats, filters and deletions, clusters, and damaged files.
 #include "tests/unit/core/index/graph/graph_tester.h"
 
 namespace grape::index::graph {
@@ -27,31 +26,40 @@ TestVectors vectors_of_rank(const GraphShape& shape, uint32_t count, uint32_t ra
 
 // The searches are short, so they match those that compare all codes only if the estimates are
 // good.
-TEST(FastLayout, every_format_finds_as_much_as_the_compact_layout) {
+TEST(SketchSearch, every_format_finds_as_much_as_all_codes) {
     for (const GraphShape& shape :
          {graph_shape(33, Distance::cosine), graph_shape(200, Distance::dot),
-          graph_shape(257, Distance::dot), graph_shape(1025)}) {
+          graph_shape(257, Distance::dot), graph_shape(600), graph_shape(1025)}) {
+        SCOPED_TRACE(shape.dim);
         const TestVectors vectors = vectors_of_rank(shape, 1000, 12);
         BuiltGraph graph = build_graph(vectors);
         GraphFiles files;
         GraphTester tester(vectors);
         const auto short_search = [](GraphQuery& query) { query.ef = 20; };
-        graph.neighbours = {};
-        const double compact =
-            tester.recall(*files.open(files.write(graph), shape), 10, short_search);
-        EXPECT_GE(compact, 0.9);
-        for (const NeighbourFormat format : neighbour_formats(shape, graph.degree)) {
-            SCOPED_TRACE(base::cat(shape.dim, ": ", format.bits, " x ", format.dims(shape)));
-            graph.neighbours = format;
-            const auto segment = files.open(files.write(graph), shape);
-            EXPECT_TRUE(segment->verify().ok());
-            EXPECT_GE(tester.recall(*segment, 10, short_search), compact - 0.02);
-            EXPECT_LE(tester.search(*segment, 0, 10, short_search).reply.visits, 60u);
-        }
+        const auto segment = files.open(files.write(graph), shape);
+        const auto plain = files.open(files.write(without_sketches(std::move(graph))), shape);
+        const double of_codes = tester.recall(*plain, 10, short_search);
+        EXPECT_GE(of_codes, 0.9);
+        EXPECT_TRUE(segment->verify().ok());
+        EXPECT_GE(tester.recall(*segment, 10, short_search), of_codes - 0.02);
+        EXPECT_LE(tester.search(*segment, 0, 10, short_search).reply.visits, 60u);
     }
 }
 
-TEST(FastLayout, finds_results_behind_deleted_nodes) {
+// There are far more clusters than cells, so the errors of estimates exceed the clusters.
+TEST(SketchSearch, visits_more_nodes_where_sketches_say_little) {
+    TestVectors vectors = vectors_of_rank(graph_shape(48), 8000, 48);
+    auto* const values = reinterpret_cast<float*>(vectors.stored.data());
+    for (size_t i = 0; i < 8000 * 48; ++i)
+        values[i] = vectors.queries[i / 48 % 50][i % 48] + values[i] / 8;
+    std::mt19937_64 random(3);
+    for (std::vector<float>& query : vectors.queries) query = clumped(random, query, 0.125F);
+    GraphFiles files;
+    const auto segment = files.open(files.write(build_graph(vectors)), vectors.shape);
+    EXPECT_GE(GraphTester(vectors).recall(*segment, 10), 0.995);
+}
+
+TEST(SketchSearch, finds_results_behind_deleted_nodes) {
     const TestVectors vectors = vectors_of_rank(graph_shape(48), 3000, 12);
     GraphFiles files;
     const auto segment = files.open(files.write(build_graph(vectors)), vectors.shape);
@@ -76,7 +84,7 @@ TEST(FastLayout, finds_results_behind_deleted_nodes) {
     EXPECT_GE(tester.recall(*segment, 500), 0.98);
 }
 
-TEST(FastLayout, skips_far_nodes_that_fail_a_selective_filter) {
+TEST(SketchSearch, skips_far_nodes_that_fail_a_selective_filter) {
     struct OneIn25 final : RowTest {
         bool may_match(uint32_t row) const override { return TestVectors::index(row) % 25 == 0; }
         base::Result<bool> matches(uint32_t row) override { return may_match(row); }
@@ -96,11 +104,11 @@ TEST(FastLayout, skips_far_nodes_that_fail_a_selective_filter) {
     uint64_t visits = 0;
     for (size_t query = 0; query < vectors.queries.size(); ++query)
         visits += tester.search(*segment, query, 10, with_filter).reply.visits;
-    // 400 nodes are nearer than the 16th candidate, and 600 than the last one.
-    EXPECT_LE(visits / vectors.queries.size(), 560u);
+    // 600 nodes are nearer than the last candidate, and the estimates of 760 say that they may be.
+    EXPECT_LE(visits / vectors.queries.size(), 690u);
 }
 
-TEST(FastLayout, leaves_tight_clusters_to_find_enough_results) {
+TEST(SketchSearch, leaves_tight_clusters_to_find_enough_results) {
     TestVectors vectors = vectors_of_rank(graph_shape(48), 2000, 48);
     auto* const values = reinterpret_cast<float*>(vectors.stored.data());
     // Ten clusters of 200 vectors, each around a query.
@@ -139,7 +147,7 @@ TestVectors clusters_and_mixtures() {
     return out;
 }
 
-TEST(FastLayout, finds_results_in_both_clusters_next_to_a_query) {
+TEST(SketchSearch, finds_results_in_both_clusters_next_to_a_query) {
     TestVectors vectors = clusters_and_mixtures();
     vectors.stored.resize(kInClusters * vectors.shape.row_bytes());
     GraphFiles files;
@@ -155,8 +163,8 @@ TEST(FastLayout, finds_results_in_both_clusters_next_to_a_query) {
 TEST(GraphBuilder, links_a_vector_to_both_clusters_next_to_it) {
     const TestVectors vectors = clusters_and_mixtures();
     GraphBuildOptions options;
-    options.block_bytes_max = 0;  // no further links
     options.ef = 30;
+    options.packing = vector::codes::Packing::bits4;  // no further links
     const BuiltGraph graph = build_graph(vectors, options);
     const auto index_of = [&](uint32_t node) {
         return TestVectors::index(graph.entries[node].row);
@@ -176,66 +184,23 @@ TEST(GraphBuilder, links_a_vector_to_both_clusters_next_to_it) {
     EXPECT_EQ(both, kBetween);
 }
 
-TEST(FastLayout, is_used_only_within_the_size_limit) {
-    const TestVectors vectors = vectors_of_rank(graph_shape(256), 100, 12);
-    for (const auto& [bytes, bits] : {std::pair{1535u, 0u}, {1536u, 1u}, {2560u, 2u}}) {
-        GraphBuildOptions options;
-        options.block_bytes_max = bytes;
-        EXPECT_EQ(build_graph(vectors, options).neighbours.bits, bits);
-    }
-}
-
-NeighbourFormat chosen_format(const BuiltGraph& graph, const TestVectors& vectors) {
-    recall::DistinctVectors distinct{
-        vectors.shape, {}, std::vector<uint32_t>(vectors.count(), 1), vectors.reader()};
-    for (uint32_t i = 0; i < vectors.count(); ++i) distinct.rows.push_back(TestVectors::row(i));
-    const auto never = [] { return false; };
-    return recall::choose_format(graph, distinct, *recall::draw_sample(distinct, never), never);
-}
-
-// With a rank of 48, searches with 2 bits are only a little faster.
-TEST(Tuning, takes_larger_codes_only_if_they_pay_for_their_size) {
-    for (const auto& [rank, bits] : {std::pair{12u, 1u}, {48u, 1u}, {200u, 2u}}) {
-        const TestVectors vectors = vectors_of_rank(graph_shape(200), 2100, rank);
-        EXPECT_EQ(chosen_format(build_graph(vectors), vectors).bits, bits) << rank;
-    }
-}
-
-TEST(Tuning, projects_vectors_of_low_rank_in_the_same_way_with_any_number_of_threads) {
-    const TestVectors vectors = vectors_of_rank(graph_shape(768), 2100, 12);
-    std::vector<std::string> contents;
-    for (const uint32_t threads : {1u, 3u}) {
-        GraphBuildOptions options;
-        options.threads = threads;
-        options.ef = 30;
-        BuiltGraph graph = build_graph(vectors, options);
-        graph.neighbours = chosen_format(graph, vectors);
-        EXPECT_EQ(graph.neighbours.projected_dims, 256u);
-        GraphFiles files;
-        contents.push_back(files.content(files.write(graph)));
-    }
-    EXPECT_TRUE(contents[0] == contents[1]);
-}
-
-TEST(FastLayout, equal_vectors_can_be_projected) {
+TEST(SketchSearch, equal_vectors_have_sketches) {
     TestVectors vectors = vectors_of_rank(graph_shape(300), 100, 1);
     std::fill(vectors.stored.begin(), vectors.stored.end(), 0);
     BuiltGraph graph = build_graph(vectors);
-    graph.neighbours = {2, 256};
     GraphFiles files;
     const auto segment = files.open(files.write(graph), vectors.shape);
     EXPECT_EQ(GraphTester(vectors).search(*segment, 0, 10).found.size(), 10u);
 }
 
 // The checksums of the file are correct, as if it had been made by an attacker.
-TEST(FastLayout, damaged_bytes_are_harmless) {
+TEST(SketchSearch, damaged_bytes_are_harmless) {
     const TestVectors vectors = vectors_of_rank(graph_shape(260), 12, 4);
-    BuiltGraph graph = build_graph(vectors);
-    graph.neighbours = {1, 256};
+    const BuiltGraph graph = build_graph(vectors);
     GraphFiles original;
     const auto section = original.write(graph);
     const std::string content = original.content(section);
-    for (size_t at = 0; at < content.size(); at += at < kGraphHeaderBytes ? 4 : 124) {
+    for (size_t at = 0; at < content.size(); at += at < kGraphHeaderBytes ? 4 : 28) {
         for (const uint32_t value : {0u, 2u, 384u, 0x7F7FFFFFu, 0xFFFFFFFFu}) {
             std::string damaged = content;
             base::store_le(damaged.data() + at, value);

@@ -1,0 +1,82 @@
+// Sketcher: divides the nodes of a graph into a few cells, and makes their *sketches*. A sketch
+// describes the code of a node (graph_code.h) relative to the centre of its cell, in one or two
+// lines of the CPU's cache. It is an entry (core/vector/codes/entries.h), followed by the number of
+// the cell in one byte.
+//
+// Invariant: the same codes give the same centres and sketches on every CPU.
+// Immutable.
+#pragma once
+
+#include <bit>
+#include <span>
+
+#include "core/index/graph/graph_blocks.h"
+#include "core/index/graph/graph_code.h"
+#include "core/index/workers.h"
+
+namespace grape::index::graph {
+
+struct SketchFormat {
+    static constexpr uint32_t dims_max = 976;
+
+    uint32_t dims = 0;  // the first ones of a code
+    uint32_t bits = 0;  // for each of them: 1 or 2; 0 if a graph has no sketches
+
+    static SketchFormat of(const GraphShape& shape);
+    size_t code_bytes() const { return size_t{vector::codes::field_groups(dims)} * bits; }
+    size_t cell_at() const { return code_bytes() + 4; }
+    // At least what the kernel reads.
+    size_t bytes() const {
+        return bits == 0 ? 0
+                         : std::max(std::bit_ceil(cell_at() + 1), vector::codes::kEntryStepBytes);
+    }
+};
+
+// The entry points of a graph, cell by cell.
+struct Entrances {
+    std::vector<uint32_t> nodes;
+    std::vector<uint32_t> ends;  // in `nodes`, by cell; empty without sketches
+
+    std::span<const uint32_t> of(size_t cell) const {
+        return std::span(nodes).first(ends[cell]).subspan(cell == 0 ? 0 : ends[cell - 1]);
+    }
+};
+
+class Sketcher {
+  public:
+    static constexpr uint32_t cells_max = 256, sample_per_cell = 32;
+
+    static uint32_t cells_for(uint64_t nodes);
+    // The sample has at least one code for each cell. Returns Code::cancelled if `stop` returns
+    // true.
+    static base::Result<Sketcher> train(const CodeScale& scale, uint32_t cells,
+                                        std::span<const uint8_t* const> sample, Workers& workers,
+                                        const std::function<bool()>& stop);
+    // `centres` are codes, and may have any bytes.
+    Sketcher(const CodeScale& scale, SketchFormat format, AlignedBytes centres);
+
+    const GraphShape& shape() const { return shape_; }
+    SketchFormat format() const { return format_; }
+    uint32_t cells() const { return static_cast<uint32_t>(centres_.size() / shape_.code_bytes()); }
+    base::Bytes centres() const { return centres_.bytes(); }
+    const uint8_t* centre(size_t cell) const {
+        return centres_.data() + cell * shape_.code_bytes();
+    }
+    // The part of the distance between a code and any query that is in the extra dimensions of dot.
+    int32_t extra_distance(const uint8_t* code) const;
+    // Writes the distance of each centre from a code.
+    void measure_centres(const uint8_t* code, uint32_t* distances) const;
+    // Writes format().bytes(). Returns the cell times 256, plus the second nearest one, so that
+    // near nodes often have the same *place*.
+    uint16_t encode(const uint8_t* code, uint8_t* sketch) const;
+    // Turns a copy of a node's code into that of a query.
+    void make_query(uint8_t* code) const;
+
+  private:
+    GraphShape shape_;
+    SketchFormat format_;
+    AlignedBytes centres_;
+    std::vector<uint8_t> query_end_;  // the extra dimensions of dot, which all queries share
+};
+
+}  // namespace grape::index::graph

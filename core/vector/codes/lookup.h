@@ -1,0 +1,56 @@
+// The class `Lookup` of each target, over which the kernels that use tables are templates:
+//   width                   number of bytes in a register: 16, 32 or 64
+//   Bytes, Pairs            a register with numbers of 8 and 16 bits
+//   Words, Ints, Floats     a register with numbers of 32 bits
+//   repeat(from, out)       fills a register with the same 16 bytes
+//   look_up(table, index)   replaces each byte of `index`, which is less than 16, by that byte of
+//   the table
+//   smaller, larger, add_odd   optional replacements for the plain code
+//   join(lanes, out)        fills a register with 16 bytes from each of these addresses
+//   signs(ints)             a bit for each negative number
+//   Narrow                  with a width of 64: the class with 32
+// All other operations use the vector types of the compiler, which knows the instructions of each
+// target.
+//
+// In an anonymous namespace, and without calls to std functions, as ../kernels.h explains.
+// Thread-safe: pure functions.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+namespace grape::vector::codes {
+namespace {
+
+// The part of `Lookup` that all targets with registers of 16 bytes share.
+struct Lookup16 {
+    static constexpr size_t width = 16;
+    using Bytes = uint8_t __attribute__((vector_size(16)));
+    using Pairs = uint16_t __attribute__((vector_size(16)));
+    using Words = uint32_t __attribute__((vector_size(16)));
+    using Ints = int32_t __attribute__((vector_size(16)));
+    using Floats = float __attribute__((vector_size(16)));
+    static void repeat(const uint8_t* from, Bytes& out) {
+        __builtin_memcpy(&out, from, sizeof(out));
+    }
+    static void join(const uint8_t* const* lanes, Bytes& out) { repeat(lanes[0], out); }
+    static uint32_t signs(const Ints& all) {
+        const Ints bits = all >> 31 & Ints{1, 2, 4, 8};
+        return static_cast<uint32_t>(bits[0] | bits[1] | bits[2] | bits[3]);
+    }
+};
+
+// Return `b` if `a` is NaN. Only on x86 does the compiler find the instructions by itself.
+template <class Lookup, class Numbers>
+[[gnu::always_inline]] inline Numbers smaller(const Numbers& a, const Numbers& b) {
+    if constexpr (requires { Lookup::smaller(a, b); }) return Lookup::smaller(a, b);
+    return a < b ? a : b;
+}
+template <class Lookup, class Numbers>
+[[gnu::always_inline]] inline Numbers larger(const Numbers& a, const Numbers& b) {
+    if constexpr (requires { Lookup::larger(a, b); }) return Lookup::larger(a, b);
+    return a > b ? a : b;
+}
+
+}  // namespace
+}  // namespace grape::vector::codes
