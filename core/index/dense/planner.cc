@@ -26,15 +26,6 @@ Costs costs_of(const Indexes& indexes, const FlatShape& shape) {
     return {shape, blob != nullptr && blob->placement() == storage::Placement::cold};
 }
 
-// With the dot product, the longest vector determines the step of all codes. If it is far longer
-// than the average, codes cannot distinguish the other vectors. Other distances have no norm_max.
-// Only for graphs whose recall was not measured.
-bool has_coarse_codes(const graph::GraphSegment& graph) {
-    constexpr float kTimesLonger = 64;  // recall was over 0.95 with 30, and 0.6 to 0.9 with 100
-    const auto& scale = graph.scale().parameters();
-    return scale.norm_max / kTimesLonger > scale.query_norm;
-}
-
 }  // namespace
 
 float recall_of(const Source& source, const Effort& effort, float otherwise) {
@@ -142,10 +133,6 @@ const std::vector<uint32_t>& Planner::possible_rows(bool in_any_order) const {
 // The `ef` for ten results that reaches the wanted recall. 0 if only a scan does.
 uint32_t Planner::default_ef() const {
     const graph::GraphSegment& graph = *indexes_.graph;
-    if (graph.recall().steps.empty()) {
-        const bool asks_more = wish_.ef == 0 && wish_.recall > graph::RecallCurve::default_target;
-        return has_coarse_codes(graph) || asks_more ? 0 : graph.defaults().ef;
-    }
     if (wish_.ef != 0) return wish_.ef;
     // The first results are the easiest to find, so they need less margin beyond the measurement.
     const bool needs_margin = !indexes_.is_random_part || wish_.filter != nullptr;
