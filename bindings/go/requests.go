@@ -141,6 +141,9 @@ type CreateCollection struct {
 	VectorIndex VectorIndex
 	// Memory for the results of recent searches, which are reused until a point changes.
 	ResultCacheBytes *uint64
+	// Rounds float32 vectors to one byte per dimension and gives them the smallest index, so that
+	// the collection takes about a third of their size.
+	Small bool
 	// Succeed if the collection exists with the same vectors and rules.
 	IfNotExists bool
 	WriteOptions
@@ -162,6 +165,7 @@ func (r CreateCollection) encode(m *message) {
 	m.number("recall", r.Recall)
 	m.text("vector_index", string(r.VectorIndex))
 	m.optionalInteger("result_cache_bytes", r.ResultCacheBytes)
+	m.flag("small", r.Small)
 	m.flag("if_not_exists", r.IfNotExists)
 	m.close()
 }
@@ -226,6 +230,8 @@ type UpdateCollection struct {
 	VectorIndex VectorIndex
 	// Another ResultCacheBytes; 0: no cache. Default: unchanged.
 	ResultCacheBytes *uint64
+	// true makes the collection Small for good, and rounds its stored vectors. Default: unchanged.
+	Small bool
 	WriteOptions
 }
 
@@ -244,6 +250,7 @@ func (r UpdateCollection) encode(m *message) {
 	m.optionalNumber("recall", r.Recall)
 	m.text("vector_index", string(r.VectorIndex))
 	m.optionalInteger("result_cache_bytes", r.ResultCacheBytes)
+	m.flag("small", r.Small)
 	m.close()
 }
 

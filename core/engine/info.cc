@@ -1,6 +1,7 @@
 #include "core/engine/info.h"
 
 #include <algorithm>
+#include <set>
 
 #include "core/engine/maintenance/index_host.h"
 #include "core/engine/read/shard_reader.h"
@@ -48,6 +49,32 @@ std::vector<reply::CollectionInfo::GraphInfo> graph_infos(const snapshot::Collec
     return out;
 }
 
+Status count_bytes(const snapshot::Services& services, const snapshot::Collection& collection,
+                   const snapshot::ShardState& state, reply::CollectionInfo& out) {
+    out.file_bytes = state.file_vector_bytes();
+    out.vector_bytes = state.live_vector_bytes();
+    out.heap_bytes = state.heap_bytes();
+    std::set<uint64_t> counted;
+    uint64_t file_bytes = 0;
+    for (const storage::Blob* const blob : state.blobs()) {
+        out.heap_bytes += blob->heap_bytes();
+        out.mapped_bytes += blob->mapped_bytes();
+        if (!blob->is_far() && counted.insert(blob->identity().file_number).second)
+            file_bytes += blob->identity().size_bytes;
+    }
+    // In memory, the estimates would visit all points.
+    if (services.is_in_memory) return {};
+    GRAPE_ASSIGN(out.payload_bytes, services.payload_bytes(collection, state));
+    out.disk_bytes = file_bytes + state.unflushed_bytes;
+    using enum storage::Tree;
+    for (const storage::Tree tree : {points, ids, feed}) {
+        GRAPE_ASSIGN(const uint64_t bytes, services.store->estimate_bytes(
+                                               storage::shard_prefix(tree, collection.shard())));
+        out.disk_bytes += bytes;
+    }
+    return {};
+}
+
 }  // namespace
 
 Result<reply::CollectionInfo> collection_info(const snapshot::Services& services,
@@ -85,13 +112,7 @@ Result<reply::CollectionInfo> collection_info(const snapshot::Services& services
         }
     }
     out.graphs = graph_infos(*found->collection, state);
-    out.file_bytes = state.file_vector_bytes();
-    out.heap_bytes = state.heap_bytes();
-    out.vector_bytes = state.live_vector_bytes();
-    // In memory, the estimate would visit all points.
-    if (!services.is_in_memory) {
-        GRAPE_ASSIGN(out.payload_bytes, services.payload_bytes(*found->collection, state));
-    }
+    GRAPE_TRY(count_bytes(services, *found->collection, state, out));
     out.version = state.version.number;
     out.history_hash = state.version.history_hash;
     return out;

@@ -280,7 +280,11 @@ Status DatabaseImpl::check_update(const request::Request& request) {
 void DatabaseImpl::note_changed_settings(const std::string& collection) {
     const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
     const auto found = snapshot->find(collection);
-    if (found.ok()) graphs_->schedule((*found)->collection->number());
+    if (!found.ok()) return;
+    const snapshot::Collection& changed = *(*found)->collection;
+    graphs_->schedule(changed.number());
+    // Compactions round the stored vectors.
+    if (changed.is_small() && load_shard(collection).ok()) background_->note(changed.number());
 }
 
 Result<reply::WriteReply> DatabaseImpl::write_field_index(const request::RequestBody& body,

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "core/base/bytes.h"
+#include "core/index/flat_search.h"
+#include "core/vector/convert.h"
 
 namespace grape::index {
 namespace {
@@ -24,7 +26,25 @@ struct Counts {
     uint32_t entries = 0, tombstones = 0;
     uint64_t vector_bytes = 0;
     SectionLocation index;  // relative to the section
+    bool is_rounded = false;
 };
+
+VectorShape shape_in_file(VectorShape shape, const Counts& counts) {
+    if (counts.is_rounded) shape.datatype = vector::kRoundedType;
+    return shape;
+}
+
+// Rounding keeps the length of a vector, so it needs no distance.
+base::Bytes round_all(base::Bytes floats, uint32_t dim, std::vector<uint8_t>& out) {
+    const std::vector<float> values = vector::decode_rows(floats, vector::Datatype::f32, dim);
+    const size_t bytes = vector::row_bytes(vector::kRoundedType, dim), count = values.size() / dim;
+    out.resize(count * bytes);
+    for (size_t i = 0; i < count; ++i) {
+        vector::encode({&values[i * dim], dim}, vector::kRoundedType, vector::Distance::euclid,
+                       &out[i * bytes]);
+    }
+    return out;
+}
 
 // Offsets of the parts of a section, in bytes from its start.
 struct Layout {
@@ -53,6 +73,7 @@ std::string encode_footer(const VectorShape& shape, const Counts& counts) {
     base::append_le(out, counts.vector_bytes);
     base::append_le(out, counts.index.offset);
     base::append_le(out, counts.index.length);
+    base::append_le(out, uint32_t{counts.is_rounded});
     out.resize(kFooterBytes, '\0');
     return out;
 }
@@ -77,12 +98,15 @@ std::optional<Counts> decode_footer(const VectorShape& shape, uint64_t length, b
     counts.tombstones = in.le<uint32_t>();
     counts.vector_bytes = in.le<uint64_t>();
     counts.index = {in.le<uint64_t>(), in.le<uint64_t>()};
+    const auto rounding = in.le<uint32_t>();
+    if (rounding > uint32_t{shape.can_round()}) return std::nullopt;
+    counts.is_rounded = rounding != 0;
     // The comparison with the length also prevents an overflow in Layout.
     if (!same || counts.vector_bytes > length ||
         !fills(Layout(shape, counts), counts.index, length - kFooterBytes)) {
         return std::nullopt;
     }
-    const uint32_t row_bytes = shape.row_bytes();
+    const uint32_t row_bytes = shape_in_file(shape, counts).row_bytes();
     if (row_bytes != kAnySize && counts.vector_bytes != uint64_t{counts.entries} * row_bytes) {
         return std::nullopt;
     }
@@ -124,29 +148,34 @@ Status read_entries(const storage::Blob& blob, uint64_t rows_at, uint64_t versio
 Result<SectionLocation> write_section(storage::BlobWriter& out, const VectorShape& shape,
                                       std::span<const VectorEntry> entries,
                                       std::span<const VectorEntry> tombstones,
-                                      const NextVector& next, const WriteIndex& write_index) {
+                                      const NextVector& next, const SectionOptions& options) {
+    GRAPE_DCHECK(!options.rounds || shape.can_round());
     GRAPE_TRY(out.align(kAlignment));
     SectionLocation location;
     location.offset = out.written();
     GRAPE_TRY(append_entries(out, entries, kAlignment));
     GRAPE_TRY(append_entries(out, tombstones, 8));
     GRAPE_TRY(out.align(kAlignment));
-    Counts counts{
-        static_cast<uint32_t>(entries.size()), static_cast<uint32_t>(tombstones.size()), 0, {}};
+    Counts counts{.entries = static_cast<uint32_t>(entries.size()),
+                  .tombstones = static_cast<uint32_t>(tombstones.size()),
+                  .index = {},
+                  .is_rounded = options.rounds};
+    std::vector<uint8_t> rounded;
     std::string ends;
     for (uint32_t position = 0; position < entries.size(); ++position) {
-        GRAPE_ASSIGN(const base::Bytes vector, next(position));
+        GRAPE_ASSIGN(base::Bytes vector, next(position));
         if (GRAPE_NEVER(!shape.fits(vector.size()))) {
             return Status::make_internal("a vector has the wrong size for its section");
         }
+        if (options.rounds) vector = round_all(vector, shape.dim, rounded);
         GRAPE_TRY(out.append(vector));
         counts.vector_bytes += vector.size();
         if (shape.row_bytes() == kAnySize) base::append_le(ends, counts.vector_bytes);
     }
     GRAPE_TRY(out.align(8));
     GRAPE_TRY(out.append(base::as_bytes(ends)));
-    if (write_index && !entries.empty()) {
-        GRAPE_ASSIGN(const SectionLocation index, write_index(out));
+    if (options.write_index && !entries.empty()) {
+        GRAPE_ASSIGN(const SectionLocation index, options.write_index(out));
         counts.index = {index.offset - location.offset, index.length};
     }
     GRAPE_TRY(out.append(base::as_bytes(encode_footer(shape, counts))));
@@ -185,6 +214,7 @@ Result<std::shared_ptr<VectorFile>> VectorFile::open(std::shared_ptr<storage::Bl
     file->blob_ = std::move(blob);
     file->location_ = location;
     file->shape_ = shape;
+    file->packed_ = shape_in_file(shape, *counts);
     file->id_ = id;
     file->count_ = counts->entries;
     file->tombstone_count_ = counts->tombstones;
@@ -210,7 +240,7 @@ Status VectorFile::read_ends(VectorBlock& block, uint32_t count_max, uint64_t& s
         return base::load_le<uint64_t>(view.bytes().data() + 8 * i);
     };
     start = before == 0 ? 0 : end_of(0);
-    const uint64_t unit = shape_.kind == vector::VectorKind::sparse ? 4 : shape_.dense_bytes();
+    const uint64_t unit = shape_.kind == vector::VectorKind::sparse ? 4 : packed_.dense_bytes();
     if (start % unit != 0) {
         return Status::make_corrupt("vector file ", blob_->identity().file_number,
                                     ": the location of a vector is not aligned");
@@ -219,7 +249,7 @@ Status VectorFile::read_ends(VectorBlock& block, uint32_t count_max, uint64_t& s
     block.ends.reserve(count);
     for (size_t i = before; i < count + before; ++i) {
         const uint64_t end = end_of(i);
-        if (end < last || end > vector_bytes_ || !shape_.fits(end - last)) {
+        if (end < last || end > vector_bytes_ || !packed_.fits(end - last)) {
             return Status::make_corrupt("vector file ", blob_->identity().file_number,
                                         ": the location of a vector is malformed");
         }
@@ -234,28 +264,47 @@ Status VectorFile::read_ends(VectorBlock& block, uint32_t count_max, uint64_t& s
 Result<VectorBlock> VectorFile::block(uint32_t first, uint32_t count_max) const {
     VectorBlock out;
     out.first = first;
-    out.row_bytes = row_bytes();
+    out.row_bytes = packed_.row_bytes();
     uint64_t start = uint64_t{first} * out.row_bytes;
     if (out.row_bytes == kAnySize) {
         GRAPE_TRY(read_ends(out, count_max, start));
     } else {
         out.count = std::min(count_max, count_ - first);
+        if (is_rounded()) out.count = std::min(out.count, block_positions(row_bytes()));
     }
     const uint64_t size = out.ends.empty() ? uint64_t{out.count} * out.row_bytes : out.ends.back();
     GRAPE_ASSIGN(out.owned, blob_->read(vectors_at_ + start, size));
+    if (is_rounded()) unpack(out);
     out.vectors = out.owned.bytes().data();
     return out;
+}
+
+void VectorFile::unpack(VectorBlock& block) const {
+    const base::Bytes packed = block.owned.bytes();
+    const size_t dim = shape_.dim, bytes = packed_.dense_bytes(), count = packed.size() / bytes;
+    const auto floats = std::make_shared_for_overwrite<float[]>(count * dim);
+    for (size_t i = 0; i < count; ++i)
+        vector::decode(&packed[i * bytes], packed_.datatype, {floats.get() + i * dim, dim});
+    for (uint64_t& end : block.ends) end = end / bytes * shape_.dense_bytes();
+    block.row_bytes = row_bytes();
+    block.owned = storage::BlobView(
+        {reinterpret_cast<const uint8_t*>(floats.get()), count * shape_.dense_bytes()}, floats);
 }
 
 const uint8_t* VectorFile::peek(uint32_t position) const {
     const uint64_t bytes = shape_.dense_bytes();
     GRAPE_DCHECK(bytes == row_bytes() && position < count_);
-    return blob_->peek(vectors_at_ + position * bytes, bytes);
+    return is_rounded() ? nullptr : blob_->peek(vectors_at_ + position * bytes, bytes);
 }
 
 bool VectorFile::announce(uint32_t position) const {
-    if (const uint64_t bytes = row_bytes(); bytes != kAnySize)
-        return blob_->announce(vectors_at_ + position * bytes, bytes);
+    if (const uint64_t bytes = packed_.row_bytes(); bytes != kAnySize) {
+        const uint64_t at = vectors_at_ + position * bytes;
+        const uint8_t* const packed = is_rounded() ? blob_->peek(at, bytes) : nullptr;
+        if (packed == nullptr) return blob_->announce(at, bytes);
+        prefetch_vectors({&packed, 1}, bytes);
+        return false;
+    }
     VectorBlock block;
     block.first = position;
     uint64_t start = 0;
@@ -274,11 +323,12 @@ Status VectorFile::entries(uint32_t first, std::span<VectorEntry> entries) const
 }
 
 uint64_t VectorFile::stored_bytes(uint32_t) const {
-    return vector_bytes_;
+    return is_rounded() ? vector_bytes_ / packed_.dense_bytes() * shape_.dense_bytes()
+                        : vector_bytes_;
 }
 
 size_t VectorFile::heap_bytes(uint32_t) const {
-    return sizeof(*this) + blob_->heap_bytes();
+    return sizeof(*this);
 }
 
 Result<std::vector<VectorEntry>> VectorFile::tombstones() const {

@@ -42,15 +42,19 @@ base::Status read_entries(const storage::Blob& blob, uint64_t rows_at, uint64_t 
                           std::span<VectorEntry> out);
 
 // Writes one section. Calls `next` once for each position, in order, to get the stored vector.
-// `tombstones` lists the rows that lost this vector. They have no position. `write_index` appends
-// an index of the vectors and returns its place; it may be empty.
+// `tombstones` lists the rows that lost this vector. They have no position.
 using NextVector = std::function<base::Result<base::Bytes>(uint32_t position)>;
-using WriteIndex = std::function<base::Result<SectionLocation>(storage::BlobWriter& out)>;
+struct SectionOptions {
+    // Appends an index of the vectors and returns its place. May be empty.
+    std::function<base::Result<SectionLocation>(storage::BlobWriter& out)> write_index;
+    // Stores floats as vector::kRoundedType. Readers get floats again.
+    bool rounds = false;
+};
 base::Result<SectionLocation> write_section(storage::BlobWriter& out, const VectorShape& shape,
                                             std::span<const VectorEntry> entries,
                                             std::span<const VectorEntry> tombstones,
                                             const NextVector& next,
-                                            const WriteIndex& write_index = {});
+                                            const SectionOptions& options = {});
 
 // Returns the shape that the footer of a section states, or nothing if it cannot be read.
 std::optional<VectorShape> read_shape(const storage::Blob& blob, SectionLocation location);
@@ -77,6 +81,9 @@ class VectorFile final : public VectorSegment {
     uint32_t count() const { return count_; }
     base::Result<std::vector<VectorEntry>> tombstones() const;
     const VectorShape& shape() const { return shape_; }
+    bool is_rounded() const { return packed_.datatype != shape_.datatype; }
+    // Size of the vectors in the file. If they are rounded, it is less than stored_bytes().
+    uint64_t file_bytes() const { return vector_bytes_; }
     const storage::Blob& blob() const { return *blob_; }
     const std::shared_ptr<storage::Blob>& shared_blob() const { return blob_; }
     // The place of the index; its length is 0 if there is none.
@@ -86,10 +93,11 @@ class VectorFile final : public VectorSegment {
   private:
     VectorFile() = default;
     base::Status read_ends(VectorBlock& block, uint32_t count_max, uint64_t& start) const;
+    void unpack(VectorBlock& block) const;
 
     std::shared_ptr<storage::Blob> blob_;
     SectionLocation location_, index_;
-    VectorShape shape_;
+    VectorShape shape_, packed_;  // for readers, and in the file
     uint32_t id_ = 0, count_ = 0, tombstone_count_ = 0;
     uint64_t vector_bytes_ = 0;  // of all vectors
     // Offsets of the parts in the blob.

@@ -40,6 +40,10 @@ struct VectorShape {
     uint32_t row_bytes() const {
         return kind == vector::VectorKind::dense ? dense_bytes() : kAnySize;
     }
+    // Whether the setting `small` can round the vectors; see vector::encode_rounded().
+    bool can_round() const {
+        return kind != vector::VectorKind::sparse && datatype == vector::Datatype::f32;
+    }
     // Returns whether a vector can have this size.
     bool fits(uint64_t size_bytes) const;
     // Returns whether these bytes are a vector of this shape. They must be aligned to the elements

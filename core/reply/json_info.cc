@@ -89,6 +89,7 @@ void write_json(const request::CollectionConfig& config, JsonWriter& out) {
     if (config.recall) out.key("recall").value(*config.recall);
     if (config.result_cache_bytes)
         write_json(*config.result_cache_bytes, out.key("result_cache_bytes"));
+    if (config.is_small) out.key("small").value(*config.is_small);
     if (config.vector_index) {
         out.key("vector_index")
             .value(request::kVectorIndexNames[static_cast<size_t>(*config.vector_index)]);

@@ -157,7 +157,7 @@ struct CollectionInfo {
     uint64_t indexed_vectors = {};
     // vectors in files
     uint64_t file_bytes = {};
-    // memory used by the collection
+    // memory that the collection has allocated
     uint64_t heap_bytes = {};
     // of the current vectors, in files and in memory
     uint64_t vector_bytes = {};
@@ -179,6 +179,11 @@ struct CollectionInfo {
     // vectors that the running build of an index adds, and how many of them it has added
     uint64_t building = {};
     uint64_t built = {};
+    // all that the collection has on disk: vectors, indexes, ids and payloads
+    uint64_t disk_bytes = {};
+    // its files that are mapped into memory; the system keeps the used parts while it has room
+    uint64_t mapped_bytes = {};
+    static constexpr size_t first_late = 20;
 };
 
 struct CollectionNames {

@@ -97,6 +97,8 @@ Offset<fb::CollectionInfo> to_flat(const CollectionInfo& in, FlatWriter& out) {
     table.add_graphs(graphs);
     table.add_fields(fields);
     table.add_result_cache(result_cache);
+    table.add_disk_bytes(in.disk_bytes);
+    table.add_mapped_bytes(in.mapped_bytes);
     return table.Finish();
 }
 

@@ -122,7 +122,9 @@ void write_json(const CollectionInfo& in, JsonWriter& out) {
     write_json(in.vectors, out.key("vectors_count"));
     write_json(in.unflushed_vectors, out.key("unflushed_vectors"));
     write_json(in.file_bytes, out.key("file_bytes"));
+    write_json(in.disk_bytes, out.key("disk_bytes"));
     write_json(in.heap_bytes, out.key("heap_bytes"));
+    write_json(in.mapped_bytes, out.key("mapped_bytes"));
     write_json(in.version, out.key("version"));
     write_history_hash(in, out.key("history_hash"));
     write_by_key(

@@ -83,7 +83,8 @@ Offset<fb::CollectionConfig> to_flat(const request::CollectionConfig& config, Fl
         static_cast<fb::VectorIndex>(
             config.vector_index ? 1 + static_cast<int>(*config.vector_index) : 0),
         config.result_cache_bytes ? flatbuffers::Optional<uint32_t>(*config.result_cache_bytes)
-                                  : flatbuffers::nullopt);
+                                  : flatbuffers::nullopt,
+        config.is_small ? flatbuffers::Optional<bool>(*config.is_small) : flatbuffers::nullopt);
 }
 
 Offset<fb::AliasEntry> to_flat(const Alias& alias, FlatWriter& out) {

@@ -81,6 +81,9 @@ struct CollectionConfig {
     // memory for the results of recent searches, which are reused until a point changes; missing:
     // none
     std::optional<uint32_t> result_cache_bytes = std::nullopt;
+    // rounds `float32` vectors to one byte per dimension and gives them the smallest index, so that
+    // the collection takes about a third of their size; missing: `false`
+    std::optional<bool> is_small = std::nullopt;
 };
 
 // Creates a collection.
@@ -142,6 +145,9 @@ struct UpdateCollection {
     std::optional<VectorIndex> vector_index = std::nullopt;
     // another `result_cache_bytes`; 0: no cache; missing: unchanged
     std::optional<uint32_t> result_cache_bytes = std::nullopt;
+    // `true` makes the collection `small` for good, and rounds its stored vectors; missing:
+    // unchanged
+    std::optional<bool> is_small = std::nullopt;
 };
 
 // Deletes a collection with all its points.

@@ -220,6 +220,12 @@ void encode(std::span<const float> values, Datatype type, Distance distance, voi
     }
 }
 
+void encode_rounded(std::span<const float> values, Distance distance, void* out) {
+    std::vector<uint8_t> packed(row_bytes(kRoundedType, values.size()));
+    encode(values, kRoundedType, distance, packed.data());
+    store_f32(decode_rows(packed, kRoundedType, values.size()), 1.0, out);
+}
+
 void decode(const void* stored, Datatype type, std::span<float> out) {
     const auto* from = static_cast<const unsigned char*>(stored);
     switch (type) {

@@ -40,6 +40,9 @@ float to_u8(float value);
 // in Qdrant. Vectors from decode() are stored unchanged, so that copies are exact. `out` must have
 // room for row_bytes(type, dim) bytes.
 void encode(std::span<const float> values, Datatype type, Distance distance, void* out);
+// Like encode() for f32, but it stores only values that `kRoundedType` can hold exactly.
+inline constexpr Datatype kRoundedType = Datatype::turbo8;
+void encode_rounded(std::span<const float> values, Distance distance, void* out);
 // Converts stored elements to floats. Does not undo normalisation or rounding.
 void decode(const void* stored, Datatype type, std::span<float> out);
 // The same for all dense vectors in `stored`, each of which has `dim` elements.

@@ -61,7 +61,7 @@ Status PayloadFile::parse(uint64_t size) {
 
 size_t PayloadFile::heap_bytes() const {
     const bool is_cold = blob_->placement() == Placement::cold;
-    return sizeof(*this) + blob_->heap_bytes() + fences_.capacity() * sizeof(Fence) +
+    return sizeof(*this) + fences_.capacity() * sizeof(Fence) +
            (is_cold ? dictionary_.bytes().size() : 0);
 }
 

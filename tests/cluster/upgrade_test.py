@@ -48,6 +48,15 @@ def check_filters(cluster, name, matches):
         assert all(node.count(name) == 1 - matches for node in cluster.nodes.values())
 
 
+def check_small(cluster, node):
+    """A replica of 0.5 cannot apply this setting."""
+    for method, name in [("PUT", "small"), ("PATCH", "c")]:
+        vectors = {"vectors": {"size": 2, "distance": "Dot"}} if method == "PUT" else {}
+        reply = node.send(method, f"/collections/{name}", {**vectors, "small": True})
+        assert (reply.status == 200) == (not cluster.old)
+    assert cluster.old or node.send("GET", "/collections/c").result["config"]["small"]
+
+
 def wait_for_shards(cluster, count):
     wait_until(lambda: all(each.send("GET", "/collections/c/cluster").result["shard_count"] == count
                            for each in cluster.nodes.values()))
@@ -69,6 +78,7 @@ def a_cluster_upgrades_node_by_node(folder):
                 use_everywhere(cluster, f"during{number}_")
                 if cluster.old:
                     check_filters(cluster, f"filters{number}", matches=0)
+                    check_small(cluster, cluster[number])
                 assert cluster[number].send("POST", "/collections/c/cluster", split).result
                 wait_for_shards(cluster, 3 + number)
             stored |= load.acknowledged
@@ -77,4 +87,5 @@ def a_cluster_upgrades_node_by_node(folder):
         wait_until(lambda: all(each.send("GET", "/cluster").result["format"] == newest
                                for each in cluster.nodes.values()))
         check_filters(cluster, "filters", matches=1)
+        check_small(cluster, cluster[1])
         assert cluster.ids() == stored

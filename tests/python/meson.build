@@ -23,7 +23,8 @@ foreach name : ['aio_test.py', 'arguments_test.py', 'batches_test.py', 'paging_t
                 'json_test.py', 'batch_threads_test.py', 'bytes_test.py', 'real_queries_test.py',
                 'short_runs_test.py', 'lists_test.py', 'reopening_test.py', 'ask_test.py', 'providers_test.py',
                 'documents_test.py', 'conversions_test.py', 'typos_test.py', 'patterns_test.py', 'equality_test.py',
-                'rounding_test.py', 'screening_test.py', 'spellings_test.py', 'pairs_test.py']
+                'rounding_test.py', 'screening_test.py', 'spellings_test.py', 'pairs_test.py',
+                'small_test.py']
   test('python_' + name.split('_')[0], from_path, args: ['pytest', files(name)],
     env: {'GRAPE_PACKAGE': package_parent / 'grapedb', 'GRAPE_UPSERT_MEMORY': upsert_memory.full_path()},
     depends: [package_lib, package_module, package_program, package_files, upsert_memory],

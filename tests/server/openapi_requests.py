@@ -96,6 +96,7 @@ SETTINGS = {
     "hnsw_config": {"m": 8}, "optimizers_config": {"max_optimization_threads": "auto"}, "metadata": {"a": [1]},
     "quantization_config": {"scalar": {"type": "int8", "quantile": 0.9}}, "recall": 0.9, "vector_index": "graph",
     "strict_mode_config": {"enabled": False, "sparse_config": {"s": {"max_length": 5}}}, "ttl_field": "until",
+    "small": True,
     "sparse_vectors": {"s": {"modifier": "none", "index": {"on_disk": True}}},
 }
 TEXT_INDEX = {"type": "text", "tokenizer": "code", "min_token_len": 2, "stopwords": "english", "on_disk": True,

@@ -76,6 +76,11 @@ export interface CollectionConfig {
    * Memory for the results of recent searches, which are reused until a point changes. Default: none.
    */
   result_cache_bytes?: number;
+  /**
+   * Rounds `float32` vectors to one byte per dimension and gives them the smallest index, so that the
+   * collection takes about a third of their size. Default: `false`.
+   */
+  small?: boolean;
 }
 
 /** Creates a collection. */
@@ -119,6 +124,11 @@ export interface CreateCollection {
    * Memory for the results of recent searches, which are reused until a point changes. Default: none.
    */
   result_cache_bytes?: number;
+  /**
+   * Rounds `float32` vectors to one byte per dimension and gives them the smallest index, so that the
+   * collection takes about a third of their size. Default: `false`.
+   */
+  small?: boolean;
   /** Succeed if the collection exists with the same vectors and rules. Default: `false`. */
   if_not_exists?: boolean;
 }
@@ -165,6 +175,10 @@ export interface UpdateCollection {
   vector_index?: 'automatic' | 'graph' | 'partitions';
   /** Another `result_cache_bytes`; 0: no cache. Default: unchanged. */
   result_cache_bytes?: number;
+  /**
+   * `true` makes the collection `small` for good, and rounds its stored vectors. Default: unchanged.
+   */
+  small?: boolean;
 }
 
 /** Deletes a collection with all its points. */

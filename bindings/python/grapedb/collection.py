@@ -467,7 +467,7 @@ class Collection(_CollectionWrites):
                metadata: Mapping[str, Any] | None = None, ttl_field: str | None = None,
                quantization_config: Mapping[str, Any] | Literal["Disabled"] | None = None,
                change_feed_commits: int | None = None, recall: float | None = None,
-               vector_index: Literal["automatic", "graph", "partitions"] | None = None,
+               vector_index: Literal["automatic", "graph", "partitions"] | None = None, small: bool | None = None,
                result_cache_bytes: int | None = None, strict_mode_config: Mapping[str, Any] | None = None,
                durability: Durability | None = None, idempotency_key: str | None = None) -> None:
         """Changes settings of the collection.
@@ -481,6 +481,7 @@ class Collection(_CollectionWrites):
             change_feed_commits: How many of the latest commits `changes()` can return. 0 deletes the feed.
             recall: See `Database.create_collection()`. 0 restores the default.
             vector_index: See `Database.create_collection()`.
+            small: See `Database.create_collection()`. True also rounds the stored vectors, and cannot be undone.
             result_cache_bytes: See `Database.create_collection()`. 0 removes the cache.
             strict_mode_config: The limits of strict mode to change: `{"enabled": True, "max_query_limit": 100}`.
         """
@@ -489,7 +490,7 @@ class Collection(_CollectionWrites):
                                          "quantization_config": quantization_config,
                                          "change_feed_commits": change_feed_commits, "recall": recall,
                                          "vector_index": vector_index, "result_cache_bytes": result_cache_bytes,
-                                         "strict_mode_config": strict_mode_config},
+                                         "small": small, "strict_mode_config": strict_mode_config},
                    durability, idempotency_key)
 
     def create_vector(self, name: str, params: VectorParams, *, durability: Durability | None = None,

@@ -108,7 +108,7 @@ class Database:
                           quantization_config: Mapping[str, Any] | None = None,
                           change_feed_commits: int | None = None, recall: float | None = None,
                           vector_index: Literal["automatic", "graph", "partitions"] | None = None,
-                          result_cache_bytes: int | None = None, if_not_exists: bool = False,
+                          small: bool | None = None, result_cache_bytes: int | None = None, if_not_exists: bool = False,
                           durability: Durability | None = None, idempotency_key: str | None = None
                           ) -> Collection:
         """Creates a collection for vectors with `dim` dimensions.
@@ -136,6 +136,8 @@ class Database:
             recall: The share of the nearest points that searches should find. The default is about 0.99.
             vector_index: By default, dense vectors get a graph if it fits into memory, and otherwise
                 partitions, which are slower but far smaller and quicker to build.
+            small: Rounds `float32` vectors to one byte per dimension and uses the smallest index.
+                The collection then takes about a third of their size.
             result_cache_bytes: Keeps the results of recent searches in this much memory, until the
                 collection changes.
             if_not_exists: If a collection with this name, the same vectors and the same rules,
@@ -160,7 +162,7 @@ class Database:
                                          "ttl_field": ttl_field,
                                          "quantization_config": quantization_config,
                                          "change_feed_commits": change_feed_commits, "recall": recall,
-                                         "vector_index": vector_index,
+                                         "vector_index": vector_index, "small": small,
                                          "result_cache_bytes": result_cache_bytes, "if_not_exists": if_not_exists},
                    durability, idempotency_key)
         if text_field is not None:

@@ -297,7 +297,8 @@ bool Background::compact_one() {
         payload_upkeep_.note(number, *shard);
         if (rests(number)) continue;
         encode_new_vectors(*shard);
-        const CompactionPlan plan = compaction_plan(services_.sizes, number, *shard);
+        const CompactionPlan plan = compaction_plan(
+            services_.sizes, *snapshot->state().collections.find(number)->collection, *shard);
         if (!plan.merge() && !wants_flush(services_.sizes, *shard, false)) continue;
         static_cast<void>(compact(plan));
         // Keep a compacted collection in `dirty`, because it may need more work.
@@ -461,7 +462,9 @@ void Background::drain_collection(uint32_t number, bool merge, index::StopToken 
         const auto shard = snapshot->state().loaded(number);
         if (shard == nullptr) return;
         CompactionPlan plan{number, {}};
-        if (merge) plan = compaction_plan(services_.sizes, number, *shard);
+        const snapshot::Collection& collection =
+            *snapshot->state().collections.find(number)->collection;
+        if (merge) plan = compaction_plan(services_.sizes, collection, *shard);
         if (!plan.merge() && (flushed || !wants_flush(services_.sizes, *shard, true))) return;
         flushed = true;  // a compaction also flushes
         plan.stop = stop;

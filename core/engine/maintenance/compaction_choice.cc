@@ -152,15 +152,17 @@ bool wants_flush(const snapshot::Sizes& sizes, const snapshot::ShardState& state
     return force && (large || !state.log_files.empty());
 }
 
-CompactionPlan compaction_plan(const snapshot::Sizes& sizes, uint32_t collection,
+CompactionPlan compaction_plan(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                                const snapshot::ShardState& state) {
-    CompactionPlan plan{collection, {}};
-    for (const snapshot::VectorSegments& segments : state.vectors) {
+    CompactionPlan plan{collection.number(), {}};
+    for (uint32_t vector = 0; vector < state.vectors.size(); ++vector) {
+        const snapshot::VectorSegments& segments = state.vectors[vector];
         std::vector<uint32_t> small;
         for (const index::SegmentView& segment : segments.all) {
             if (!segment.data->in_file()) continue;
             const bool quarter_dead = uint64_t{segment.deleted.count()} * 4 > segment.length;
-            if (quarter_dead) {
+            const auto& file = static_cast<const index::VectorFile&>(*segment.data);
+            if (quarter_dead || (collection.rounds(vector) && !file.is_rounded())) {
                 plan.files = {segment.data->id()};
                 return plan;
             }

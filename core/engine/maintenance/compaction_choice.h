@@ -12,9 +12,9 @@ namespace grape::engine::maintenance {
 bool wants_flush(const snapshot::Sizes& sizes, const snapshot::ShardState& state, bool force);
 
 // Chooses vector files that are worth a compaction, all of the same named vector: one file with
-// many deleted entries, or several files that are small or too many. The plan is empty if there are
-// none.
-CompactionPlan compaction_plan(const snapshot::Sizes& sizes, uint32_t collection,
+// many deleted entries or with vectors to round, or several files that are small or too many. The
+// plan is empty if there are none.
+CompactionPlan compaction_plan(const snapshot::Sizes& sizes, const snapshot::Collection& collection,
                                const snapshot::ShardState& state);
 
 // Returns the compactions that remove all deleted and replaced data from the vector files, row

@@ -131,20 +131,19 @@ Status CompactionFiles::write_section(storage::BlobWriter& out, uint32_t vector)
     if (output.entries.empty() && output.tombstones.empty()) return {};
     const index::VectorShape shape = collection_.vector_shape(vector);
     const GatheredVectors vectors(output.inputs, output.entries.size());
-    index::WriteIndex write_index;
+    index::SectionOptions options{.write_index = {}, .rounds = collection_.rounds(vector)};
     if (shape.kind == vector::VectorKind::sparse) {
-        write_index = [&](storage::BlobWriter& to) -> Result<index::SectionLocation> {
+        options.write_index = [&](storage::BlobWriter& to) -> Result<index::SectionLocation> {
             const auto count = static_cast<uint32_t>(output.entries.size());
             GRAPE_ASSIGN(const index::sparse::SparseLocation at,
                          index::sparse::write_sparse_section(to, shape.id, vectors, 0, count));
             return index::SectionLocation{at.offset, at.length};
         };
     }
-    GRAPE_ASSIGN(
-        output.location,
-        index::write_section(
-            out, shape, output.entries, output.tombstones,
-            [&vectors](uint32_t position) { return vectors.stored(position); }, write_index));
+    GRAPE_ASSIGN(output.location,
+                 index::write_section(
+                     out, shape, output.entries, output.tombstones,
+                     [&vectors](uint32_t position) { return vectors.stored(position); }, options));
     return {};
 }
 

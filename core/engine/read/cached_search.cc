@@ -27,8 +27,11 @@ CachedSearches::CachedSearches(const snapshot::Services& services, const ReadVie
         }
         const auto shard = (*found)->shard->get();
         std::optional<std::string> key = request::search_key(all[index]);
-        if (shard.ok() && key)
-            searches_.push_back({cache, (*shard)->version.number, *std::move(key), index});
+        if (!shard.ok() || !key) continue;
+        // A compaction may round vectors without a new version. It always writes a row file.
+        if ((*found)->collection->is_small() && (*shard)->row_files != nullptr)
+            *key += base::cat((*shard)->row_files->files().back()->file_number());
+        searches_.push_back({cache, (*shard)->version.number, *std::move(key), index});
     }
 }
 

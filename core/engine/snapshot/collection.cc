@@ -63,6 +63,7 @@ void decode_settings(const std::string& stored, request::CollectionConfig& confi
     if (const base::JsonValue* bytes = settings.find("result_cache_bytes")) {
         config.result_cache_bytes = static_cast<uint32_t>(bytes->as_unsigned());
     }
+    if (settings.find("small") != nullptr) config.is_small = true;
     const base::JsonValue* const index = settings.find("vector_index");
     for (size_t i = 0; i < std::size(request::kVectorIndexNames); ++i) {
         if (index != nullptr && index->is(base::JsonKind::string) &&
@@ -129,6 +130,7 @@ std::string encode_settings(const request::CollectionConfig& config) {
     }
     if (const uint32_t bytes = config.result_cache_bytes.value_or(0); bytes != 0)
         out.members().emplace_back("result_cache_bytes", base::JsonValue::of_unsigned(bytes));
+    if (config.is_small == true) out.members().emplace_back("small", base::JsonValue::of(true));
     for (const request::VectorParams& each : config.vectors) {
         if (each.in_object) out.members().emplace_back(kInObject, base::JsonValue::of(true));
     }
@@ -173,6 +175,9 @@ base::Status Collection::read_settings() {
     recall_ = given.recall.value_or(0);
     if (given.qdrant_settings) shard_keys_ = request::shard_keys_in(*given.qdrant_settings);
     vector_index_ = given.vector_index.value_or(request::VectorIndex::automatic);
+    is_small_ = given.is_small.value_or(false);
+    if (is_small_ && vector_index_ == request::VectorIndex::automatic)
+        vector_index_ = request::VectorIndex::partitions;
     if (given.result_cache_bytes)
         result_cache_ = std::make_unique<ResultCache>(*given.result_cache_bytes);
     if (given.optimizers_config) {
@@ -257,6 +262,10 @@ index::VectorShape Collection::vector_shape(uint32_t vector) const {
     return {record.id, record.kind, record.datatype, record.size};
 }
 
+bool Collection::rounds(uint32_t vector) const {
+    return is_small_ && vector_shape(vector).can_round();
+}
+
 index::FlatShape Collection::flat_shape(uint32_t vector) const {
     const storage::VectorRecord& record = record_.vectors[vector];
     return {record.datatype, record.distance, record.size};
@@ -278,7 +287,8 @@ index::dense::Settings Collection::index_settings(uint32_t vector) const {
             graph_scope(vector) == GraphScope::none,
             recall_,
             indexing_threshold_kib_,
-            tenants != nullptr ? tenants->number : Settings::no_field};
+            tenants != nullptr ? tenants->number : Settings::no_field,
+            is_small_};
 }
 
 request::CollectionConfig Collection::config() const {

@@ -60,6 +60,9 @@ class Collection {
     // cold, otherwise cached.
     storage::Placement side_placement() const;
     index::VectorShape vector_shape(uint32_t vector) const;
+    bool is_small() const { return is_small_; }
+    // Whether that setting rounds this vector.
+    bool rounds(uint32_t vector) const;
     index::FlatShape flat_shape(uint32_t vector) const;
     index::dense::Settings index_settings(uint32_t vector) const;
     GraphScope graph_scope(uint32_t vector) const { return graphs_[vector].scope; }
@@ -111,6 +114,7 @@ class Collection {
     mutable TtlNotes ttl_notes_;
     std::vector<GraphSettings> graphs_;  // by vector
     float recall_ = 0;
+    bool is_small_ = false;
     request::VectorIndex vector_index_ = request::VectorIndex::automatic;
     std::optional<uint64_t> indexing_threshold_kib_;
     std::unique_ptr<const request::StrictMode> strict_mode_;

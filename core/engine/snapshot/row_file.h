@@ -23,6 +23,7 @@ inline constexpr uint32_t kRowChunk = 4096;
 class RowFile {
   public:
     static base::Result<std::shared_ptr<const RowFile>> open(std::shared_ptr<storage::Blob> blob);
+    const storage::Blob& blob() const { return *blob_; }
     uint64_t file_number() const { return blob_->identity().file_number; }
     uint32_t high() const { return high_; }
     uint32_t live() const { return live_; }  // live rows in the shard at the time of writing

@@ -1,8 +1,16 @@
 #include "core/engine/snapshot/shard_state.h"
 
+#include "core/index/vector_file.h"
 #include "core/query/watch/recall_watch.h"
 
 namespace grape::engine::snapshot {
+namespace {
+
+const index::VectorFile& file_of(const index::SegmentView& segment) {
+    return static_cast<const index::VectorFile&>(*segment.data);
+}
+
+}  // namespace
 
 std::shared_ptr<query::watch::RecallWatch> VectorSegments::make_watch() {
     return std::make_shared<query::watch::RecallWatch>();
@@ -22,10 +30,27 @@ uint64_t ShardState::file_vector_bytes() const {
     uint64_t bytes = 0;
     for (const VectorSegments& each : vectors) {
         for (const index::SegmentView& segment : each.all) {
-            if (segment.data->in_file()) bytes += segment.stored_bytes();
+            if (segment.data->in_file()) bytes += file_of(segment).file_bytes();
         }
     }
     return bytes;
+}
+
+std::set<const storage::Blob*> ShardState::blobs() const {
+    std::set<const storage::Blob*> out;
+    for (const VectorSegments& each : vectors) {
+        for (const index::SegmentView& segment : each.all) {
+            if (segment.data->in_file()) out.insert(&file_of(segment).blob());
+        }
+        for (const index::dense::IndexFile& file : each.files()) out.insert(file.blob);
+    }
+    for (const FieldSegments& field : fields) {
+        for (const auto& segment : field.files) out.insert(&segment->section().blob());
+    }
+    for (const PayloadState::Part& part : payloads.parts()) out.insert(&part.file->blob());
+    if (row_files == nullptr) return out;
+    for (const auto& file : row_files->files()) out.insert(&file->blob());
+    return out;
 }
 
 uint64_t ShardState::changed_row_bytes() const {

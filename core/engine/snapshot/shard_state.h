@@ -6,6 +6,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -85,7 +86,9 @@ struct ShardState {
 
     uint64_t live_vector_bytes() const;
     uint64_t file_vector_bytes() const;
-    size_t heap_bytes() const;
+    size_t heap_bytes() const;  // without that of blobs()
+    // The open files. A file is listed once for each placement that it has.
+    std::set<const storage::Blob*> blobs() const;
     // Estimated memory used by rows that changed since the last row file was written, and by their
     // entries in payload indexes.
     uint64_t changed_row_bytes() const;

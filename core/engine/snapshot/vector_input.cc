@@ -69,31 +69,32 @@ Status check_vector(const Collection& collection, uint32_t number, std::span<con
                        : "")
             .because(base::Reason::wrong_dimension, record.size, values.size());
     }
+    const bool is_rounded = rounding == vector::Rounding::of_write && collection.rounds(number);
+    const vector::Datatype type = is_rounded ? vector::kRoundedType : record.datatype;
+    const std::string_view type_name =
+        is_rounded ? "turbo8 (from the setting `small`)" : vector::datatype_name(type);
     size_t position = 0;
-    switch (vector::check(values, record.datatype, record.distance, &position, rounding)) {
+    switch (vector::check(values, type, record.distance, &position, rounding)) {
         case vector::Check::ok:
             return {};
         case vector::Check::not_finite:
             return Status::make_invalid(path, "[", position, "]: NaN and infinity are not allowed");
         case vector::Check::not_whole:
-            return Status::make_invalid(path, "[", position, "]: ", values[position],
-                                        " is not a whole number, but ",
-                                        describe(collection, record), " has the datatype ",
-                                        vector::datatype_name(record.datatype),
-                                        "; scale and round the values, or use another datatype");
+            return Status::make_invalid(
+                path, "[", position, "]: ", values[position], " is not a whole number, but ",
+                describe(collection, record), " has the datatype ", type_name,
+                "; scale and round the values, or use another datatype");
         case vector::Check::content_lost:
             return Status::make_invalid(path, ": the values are too small for the datatype ",
-                                        vector::datatype_name(record.datatype), " of ",
-                                        describe(collection, record),
+                                        type_name, " of ", describe(collection, record),
                                         "; scale them, or use another datatype");
         case vector::Check::out_of_range:
-            return Status::make_invalid(
-                path, "[", position, "]: ", values[position],
-                " does not fit the vector's datatype ", vector::datatype_name(record.datatype),
-                record.datatype == vector::Datatype::u8    ? " (0 to 255)"
-                : record.datatype == vector::Datatype::i8  ? " (-128 to 127)"
-                : record.datatype == vector::Datatype::f16 ? " (-65504 to 65504)"
-                                                           : " (-1e38 to 1e38)");
+            return Status::make_invalid(path, "[", position, "]: ", values[position],
+                                        " does not fit the vector's datatype ", type_name,
+                                        type == vector::Datatype::u8    ? " (0 to 255)"
+                                        : type == vector::Datatype::i8  ? " (-128 to 127)"
+                                        : type == vector::Datatype::f16 ? " (-65504 to 65504)"
+                                                                        : " (-1e38 to 1e38)");
     }
     return Status::make_internal("unexpected result of a vector check");
 }
@@ -140,7 +141,10 @@ void encode_input(const Collection& collection, uint32_t number, const request::
     const size_t size_bytes = collection.vector_shape(number).dense_bytes();
     std::span<const float> rest = reader.floats(std::get<request::VectorData>(input));
     for (; !rest.empty(); rest = rest.subspan(record.size), out += size_bytes) {
-        vector::encode(rest.first(record.size), record.datatype, record.distance, out);
+        if (collection.rounds(number))
+            vector::encode_rounded(rest.first(record.size), record.distance, out);
+        else
+            vector::encode(rest.first(record.size), record.datatype, record.distance, out);
     }
 }
 

@@ -55,6 +55,8 @@ std::string setting_difference(const request::CollectionConfig& existing,
         if (!is_same_json(known ? &*known : nullptr, *options))
             return base::cat("its vector '", vector.name, "' has other options");
     }
+    if (wanted.is_small == false && existing.is_small == true)
+        return "it is small, so it rounds its vectors";
     const std::string found = changeable_difference(existing, wanted);
     return found.empty() ? found : found + "; update the collection to change that";
 }

@@ -93,6 +93,7 @@ Status check_settings(const std::string& stored) {
 Status allow_new_settings(commit::StagedCommit& staged, const request::CollectionConfig& config) {
     for (const request::VectorParams& each : config.vectors)
         GRAPE_TRY(staged.services().require_version_for(each.datatype, each.distance));
+    if (config.is_small == true) GRAPE_TRY(staged.services().require_version_0_6());
     if (request::has_limits_of_0_5(config.strict_mode_config))
         GRAPE_TRY(staged.services().require_payload_files());
     if (config.recall || config.vector_index > request::VectorIndex::automatic ||
@@ -289,6 +290,13 @@ Status apply_update(commit::StagedCommit& staged, const request::UpdateCollectio
     if (request.recall) config.recall = *request.recall == 0 ? std::nullopt : request.recall;
     if (request.vector_index) config.vector_index = request.vector_index;
     if (request.result_cache_bytes) config.result_cache_bytes = request.result_cache_bytes;
+    // Otherwise, replicas could stop at different points of the rounding.
+    if (request.is_small == false && config.is_small == true) {
+        return Status::make_invalid(
+            "small: cannot be turned off, because the vectors of collection '", request.collection,
+            "' are rounded; write the exact ones to a new collection");
+    }
+    if (request.is_small) config.is_small = request.is_small;
     if (const auto& given = request.quantization_config) {
         config.quantization_config.reset();
         if (!given->is(base::JsonKind::null)) config.quantization_config = *given;

@@ -26,7 +26,6 @@ Description describe_partitions(const cells::CellSet& partitions, float target) 
 Description describe_graph(const graph::GraphSegment& graph, float target) {
     Description out{graph.has_sketches() ? "fast" : "compact", graph.codes_name(), "graph",
                     graph.blob().identity().size_bytes, graph.defaults().ef};
-    if (graph.recall().steps.empty()) return out;
     if (const auto* const step = graph.step_for(target)) {
         out.default_ef = step->ef;
         out.recall = step->recall;
@@ -206,8 +205,9 @@ std::optional<Description> IndexedVectors::describe(float recall) const {
 
 size_t IndexedVectors::index_heap_bytes() const {
     const Parts& now = parts();
-    return (now.graph ? now.graph->scratch->heap_bytes() : 0) + now.partitions.heap_bytes() +
-           now.tenants.heap_bytes() + (now.codes != nullptr ? now.codes->heap_bytes() : 0);
+    return (now.graph ? now.graph->segment->heap_bytes() + now.graph->scratch->heap_bytes() : 0) +
+           now.partitions.heap_bytes() + now.tenants.heap_bytes() +
+           (now.codes != nullptr ? now.codes->heap_bytes() : 0);
 }
 
 }  // namespace grape::index::dense

@@ -40,6 +40,7 @@ struct Settings {
     float recall = 0;                       // 0: the default
     std::optional<uint64_t> threshold_kib;  // `indexing_threshold`
     uint32_t tenant_field = no_field;       // the number of the payload index with `is_tenant`
+    bool is_small = false;                  // cells have no copies
 
     bool is_dense() const { return kind == vector::VectorKind::dense; }
     bool is_cold() const { return placement == storage::Placement::cold; }

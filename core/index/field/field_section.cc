@@ -124,8 +124,7 @@ Status FieldSection::read_fences(uint64_t at) {
 }
 
 size_t FieldSection::heap_bytes() const {
-    return sizeof(*this) + blob_->heap_bytes() + fences_.capacity() * sizeof(Fence) +
-           header_.fence_bytes;
+    return sizeof(*this) + fences_.capacity() * sizeof(Fence) + header_.fence_bytes;
 }
 
 Result<uint32_t> FieldSection::lower_bound(std::string_view wanted) const {

@@ -309,8 +309,7 @@ Status GraphSegment::verify() const {
 }
 
 size_t GraphSegment::heap_bytes() const {
-    return sizeof(*this) + blob_->heap_bytes() +
-           (entrances_.nodes.size() + originals_.size()) * sizeof(uint32_t) +
+    return sizeof(*this) + (entrances_.nodes.size() + originals_.size()) * sizeof(uint32_t) +
            scale_.parameters().centres.size() * sizeof(float) +
            (packer_ == nullptr ? 0 : packer_->heap_bytes()) +
            (sketcher_ ? sketcher_->centres().size() : 0) + is_original_.size() / 8 +

@@ -101,7 +101,9 @@ Status SparseIndex::read_directory(SparseLocation location, uint32_t count) {
 }
 
 size_t SparseIndex::heap_bytes() const {
-    return sizeof(*this) + partitions_.capacity() * sizeof(Partition) + blob_->heap_bytes();
+    const bool is_file = blob_->identity().file_number != 0;  // which the shard counts
+    return sizeof(*this) + partitions_.capacity() * sizeof(Partition) +
+           (is_file ? 0 : blob_->heap_bytes());
 }
 
 uint32_t SparseIndex::Table::index(uint32_t list) const {

@@ -32,6 +32,12 @@ bool has_token_index(const dense::Settings& settings) {
            !settings.is_turned_off;
 }
 
+// A small collection gets partitions when others get a graph.
+uint64_t partition_vectors_min(const dense::Sizes& sizes, const dense::Settings& settings) {
+    return std::min(sizes.partition_vectors_min,
+                    settings.is_small ? sizes.graph_vectors_min : UINT64_MAX);
+}
+
 // New vectors of a large graph get partitions.
 bool has_large_graph(const dense::Sizes& sizes, const dense::Parts& parts) {
     return parts.graph && parts.graph->segment->count() / 6 >= sizes.partition_vectors_min;
@@ -65,7 +71,7 @@ bool waits_for_partitions(const IndexChoice& choice) {
 }  // namespace
 
 bool IndexChoice::has_outgrown_graphs() const {
-    if (vectors < sizes.partition_vectors_min || !can_partition(settings)) return false;
+    if (vectors < partition_vectors_min(sizes, settings) || !can_partition(settings)) return false;
     if (settings.method != dense::Settings::Method::automatic) {
         return settings.method == dense::Settings::Method::partitions;
     }
@@ -128,7 +134,8 @@ bool IndexChoice::are_new_vectors_due(uint64_t percent) const {
         uncovered += replaces ? segment.current() : segment.uncovered();
     }
     if (percent == 0 && !parts.partitions.empty() && uncovered != 0) return true;
-    const uint64_t least = sizes.partition_vectors_min / (has_large_graph(sizes, parts) ? 2 : 1);
+    const uint64_t least =
+        partition_vectors_min(sizes, settings) / (has_large_graph(sizes, parts) ? 2 : 1);
     const uint64_t width = cells::vectors_per_row(segments.all, settings.dense_bytes());
     const bool is_loading = percent == kUnindexedPercentBusy && !*segments.is_searched;
     const uint64_t part = is_loading ? 4 : 64;
@@ -159,6 +166,10 @@ uint64_t IndexChoice::count_unlisted() const {
 }
 
 bool IndexChoice::are_partitions_worn() const {
+    const auto has_copies = [](const cells::CellSet::Part& part) {
+        return part.file->facts().use == cells::CellUse::walks_with_copies;
+    };
+    if (settings.is_small && std::ranges::any_of(parts.partitions.parts(), has_copies)) return true;
     return parts.partitions.is_damaged() || count_outdated(segments) * 5 > parts.partitions.rows();
 }
 
@@ -208,7 +219,7 @@ bool IndexChoice::are_partitions_obsolete() const {
     if (parts.graph && settings.has_tenants() && count_partitioned(segments) == 0) return true;
     return count_outdated(segments) != 0 &&
            parts.partitions.current(segments.all) * (index.homes() / index.rows()) <=
-               sizes.partition_vectors_min / 4;
+               partition_vectors_min(sizes, settings) / 4;
 }
 
 bool IndexChoice::are_tenants_obsolete() const {

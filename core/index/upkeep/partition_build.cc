@@ -118,7 +118,8 @@ cells::CellUse PartitionBuild::use() const {
     if (choice_.parts.graph && !ends_graph_ &&
         2 * count_unindexed(choice_.segments) < wanted_.count())
         return cells::CellUse::selections;
-    return choice_.has_only_partitions() && builder_.suits_copies(wanted_.count())
+    return choice_.has_only_partitions() && !vector_.settings.is_small &&
+                   builder_.suits_copies(wanted_.count())
                ? cells::CellUse::walks_with_copies
                : cells::CellUse::walks;
 }
@@ -134,6 +135,7 @@ Status PartitionBuild::try_extending(const std::shared_ptr<const CellFile>& old)
         return {};
     // The cells next to a graph are too coarse to take its place.
     if (facts.use == cells::CellUse::selections && choice_.has_only_partitions()) return {};
+    if (facts.use == cells::CellUse::walks_with_copies && vector_.settings.is_small) return {};
     // While the data drifts, splits add cells and deletions empty others.
     GRAPE_ASSIGN(const uint32_t cells, builder_.count_cells(all * width_, facts.use));
     if (old->cell_count() > 2 * cells + 8) return {};

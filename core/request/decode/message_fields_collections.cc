@@ -45,6 +45,7 @@ constexpr Field kCollectionConfig[] = {
     field<&CollectionConfig::recall>("recall", 11),
     field<&CollectionConfig::vector_index>("vector_index", 12),
     field<&CollectionConfig::result_cache_bytes>("result_cache_bytes", 13),
+    field<&CollectionConfig::is_small>("small", 14),
 };
 constexpr Field kCreateCollection[] = {
     field<&CreateCollection::collection, as::CollectionName>("collection_name", 0,
@@ -81,6 +82,7 @@ constexpr Field kUpdateCollection[] = {
     field<&UpdateCollection::recall>("recall", 11),
     field<&UpdateCollection::vector_index>("vector_index", 12),
     field<&UpdateCollection::result_cache_bytes>("result_cache_bytes", 13),
+    field<&UpdateCollection::is_small>("small", 14),
 };
 constexpr Field kDeleteCollection[] = {
     field<&DeleteCollection::collection, as::CollectionName>("collection_name", 0,

@@ -25,6 +25,12 @@ request::Request first_command(const Context& context, const request::CreateColl
         .body = create, .write = {}, .has_format_6 = context.host.view()->catalogue->format >= 6};
 }
 
+// A replica of version 0.5 would stall at this setting.
+Status check_small(const Context& context, std::optional<bool> is_small) {
+    if (!is_small || context.host.view()->catalogue->format >= 6) return {};
+    return Status::make_unsupported("small: upgrade all nodes of the cluster first");
+}
+
 constexpr uint32_t kUsualReplicas = 3;
 
 reply::ReplyBody boolean_reply(bool value) {
@@ -48,10 +54,11 @@ Status check_factor(const std::optional<JsonValue>& settings, size_t replicas) {
 
 void add_counts(reply::CollectionInfo& sum, const reply::CollectionInfo& part) {
     using Info = reply::CollectionInfo;
-    for (const auto count : {&Info::points_count, &Info::segments_count, &Info::unflushed_vectors,
-                             &Info::vectors, &Info::indexed_vectors, &Info::file_bytes,
-                             &Info::heap_bytes, &Info::vector_bytes, &Info::payload_bytes,
-                             &Info::version, &Info::history_hash, &Info::building, &Info::built}) {
+    for (const auto count :
+         {&Info::points_count, &Info::segments_count, &Info::unflushed_vectors, &Info::vectors,
+          &Info::indexed_vectors, &Info::file_bytes, &Info::heap_bytes, &Info::vector_bytes,
+          &Info::payload_bytes, &Info::version, &Info::history_hash, &Info::building, &Info::built,
+          &Info::disk_bytes, &Info::mapped_bytes}) {
         sum.*count += part.*count;
     }
     engine::snapshot::add_models(sum.config, part.config);
@@ -299,6 +306,7 @@ Result<request::CreateCollection> creation_like(const reply::CollectionInfo& inf
 
 Body create_collection(const Context& context, const request::CreateCollection& request,
                        const Defaults& defaults, const Sample* sample) {
+    GRAPE_TRY(check_small(context, request.config.is_small));
     // The shards cannot report an error of their first command.
     GRAPE_ASSIGN(const Scratch scratch, open_scratch());
     GRAPE_TRY(host::run_internal(*scratch, request).status());
@@ -333,6 +341,7 @@ Body create_collection(const Context& context, const request::CreateCollection& 
 
 Status stage_shard(const Context& context, const request::CreateCollection& request,
                    const Shard& like) {
+    GRAPE_TRY(check_small(context, request.config.is_small));
     GRAPE_ASSIGN(const raft::Data seed, encode_for_shard(first_command(context, request)));
     GRAPE_TRY(host::check_command(*seed));
     // The shard stays on its nodes if they all work.
@@ -354,6 +363,7 @@ Body run(const Context& context, const request::UpdateCollection& request) {
     GRAPE_ASSIGN(const Sharded shards, Sharded::open(context, request.collection));
     if (shards.regions() != nullptr && request.change_feed_commits.value_or(0) != 0)
         return no_feed_with_regions();
+    GRAPE_TRY(check_small(context, request.is_small));
     GRAPE_ASSIGN(const bool has_keys, change_keys(context, shards.name(), request.qdrant_settings));
     if (has_keys) return boolean_reply(true);
     const uint32_t before = replicas_of(shards.shard(0));

@@ -310,7 +310,9 @@ Sharded::Replies Sharded::send(const Parts& parts, Level level, bool is_check,
         if (!hides_expired_ && !engine::is_read(client) && engine::is_read(own)) own.room_bytes = 1;
         if (is_write(level) || request::kind_of(body) == request::Kind::points)
             own.wall_ms = base::Clock::system().wall_ms();
-        own.has_format_6 = !engine::is_read(own);  // encoding in the format 5 leaves both out
+        // Encoding in the format 5 leaves both out.
+        own.has_format_6 =
+            !engine::is_read(own) || std::holds_alternative<request::GetCollection>(body);
         own.is_copy = own.has_format_6 && client.is_copy;
         if (is_write(level)) own.write.idempotency_key = context_.idempotency_key;
         if (part != nullptr) own.part = std::make_shared<request::SearchPart>(*part);

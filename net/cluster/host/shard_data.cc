@@ -371,10 +371,13 @@ raft::Data ShardData::read(std::string_view bytes, const std::atomic<bool>* canc
                            uint64_t budget_us) const {
     const bool is_check = bytes.starts_with(kCheckMark);
     const Result<request::Request> request = decode_request(bytes.substr(is_check ? 1 : 0));
-    const std::optional<ShardReply> reply = request.ok()
-                                                ? read(*request, is_check, cancelled, budget_us)
-                                                : ShardReply{request.status()};
+    std::optional<ShardReply> reply = request.ok() ? read(*request, is_check, cancelled, budget_us)
+                                                   : ShardReply{request.status()};
     if (!reply) return nullptr;
+    // A node of version 0.5 refuses a reply with these members.
+    auto* const info = reply->body ? std::get_if<reply::CollectionInfo>(&*reply->body) : nullptr;
+    if (info != nullptr && request.ok() && !request->has_format_6)
+        info->disk_bytes = info->mapped_bytes = 0;
     const raft::Data result = encode_reply(*reply);
     if (result->size() <= link::kDataBytesMax) return result;
     return encode_reply({Status::make_limit("the reply of a shard is too large (maximum ",

@@ -196,6 +196,10 @@ def create_passes_on_every_property(folder):
                                 "memory": "cold"}
     assert vectors["text"]["size"] == 3
     assert "vector image" in grape(folder, "info", "db", "two").out
+    grape(folder, "create", "db", "three", "-d", 5, "--small")
+    grape(folder, "export", "db", "three", "three.jsonl")
+    grape(folder, "import", "db", "copy", "three.jsonl", "--create")
+    assert grape(folder, "info", "db", "copy", "--json").json()["config"]["small"] is True
 
 
 def distances_ignore_case_and_have_a_short_name(folder):

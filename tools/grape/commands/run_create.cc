@@ -89,6 +89,7 @@ support::Exit run_create(const syntax::Arguments& arguments, support::Output& ou
             throw arguments.wrong("--vector-index: must be automatic, graph or partitions");
         members += ",\"vector_index\":" + support::quote(index);
     }
+    if (arguments.has("small")) members += ",\"small\":true";
     Session session(arguments, requests::Access::create);
     session.on_collection("create_collection", members);
     session.close();

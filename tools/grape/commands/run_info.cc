@@ -89,7 +89,10 @@ void print_collection(const std::string& name, const support::Json& info, suppor
                                            is_graph ? ", by a graph" : ", by partitions",
                                            "; codes: ", graph["codes"].text())});
     }
+    if (info["config"]["small"].boolean()) rows.push_back({"small", "yes"});
+    rows.push_back({"disk", support::bytes_text(grape["disk_bytes"].number())});
     rows.push_back({"memory", support::bytes_text(grape["heap_bytes"].number())});
+    rows.push_back({"mapped files", support::bytes_text(grape["mapped_bytes"].number())});
     rows.push_back({"version", grape["version"].text()});
     rows.push_back({"history hash", grape["history_hash"].text()});
     const support::Json metadata = info["config"]["metadata"];

@@ -21,7 +21,7 @@ std::string indexes_json(const support::Json& schema) {
 // The settings that a collection has only if they were set, each after a comma.
 std::string optional_members(const support::Json& object) {
     std::string out;
-    for (const std::string_view name : {"recall", "vector_index", "result_cache_bytes"}) {
+    for (const std::string_view name : {"recall", "vector_index", "result_cache_bytes", "small"}) {
         if (const std::optional<support::Json> value = object.find(name)) {
             out += support::cat(",", support::quote(name), ":", value->raw());
         }

@@ -269,6 +269,7 @@ pub struct CreateCollection {
     pub(crate) recall: Option<f64>,
     pub(crate) vector_index: Option<VectorIndex>,
     pub(crate) result_cache_bytes: Option<u64>,
+    pub(crate) small: Option<bool>,
     pub(crate) if_not_exists: Option<bool>,
 }
 
@@ -287,6 +288,7 @@ impl Members for CreateCollection {
         out.member("recall", &self.recall);
         out.member("vector_index", &self.vector_index);
         out.member("result_cache_bytes", &self.result_cache_bytes);
+        out.member("small", &self.small);
         out.member("if_not_exists", &self.if_not_exists);
     }
 }
@@ -375,6 +377,13 @@ impl<T> Call<'_, CreateCollection, T> {
         self
     }
 
+    /// Rounds `float32` vectors to one byte per dimension and gives them the smallest index, so
+    /// that the collection takes about a third of their size. Default: `false`.
+    pub fn small(mut self, value: bool) -> Self {
+        self.request.small = Some(value);
+        self
+    }
+
     /// Succeed if the collection exists with the same vectors and rules. Default: `false`.
     pub fn if_not_exists(mut self, value: bool) -> Self {
         self.request.if_not_exists = Some(value);
@@ -455,6 +464,7 @@ pub struct UpdateCollection {
     pub(crate) recall: Option<f64>,
     pub(crate) vector_index: Option<VectorIndex>,
     pub(crate) result_cache_bytes: Option<u64>,
+    pub(crate) small: Option<bool>,
 }
 
 impl Members for UpdateCollection {
@@ -471,6 +481,7 @@ impl Members for UpdateCollection {
         out.member("recall", &self.recall);
         out.member("vector_index", &self.vector_index);
         out.member("result_cache_bytes", &self.result_cache_bytes);
+        out.member("small", &self.small);
     }
 }
 
@@ -546,6 +557,13 @@ impl<T> Call<'_, UpdateCollection, T> {
     /// Another `result_cache_bytes`; 0: no cache. Default: unchanged.
     pub fn result_cache_bytes(mut self, value: u64) -> Self {
         self.request.result_cache_bytes = Some(value);
+        self
+    }
+
+    /// `true` makes the collection `small` for good, and rounds its stored vectors. Default:
+    /// unchanged.
+    pub fn small(mut self, value: bool) -> Self {
+        self.request.small = Some(value);
         self
     }
 }

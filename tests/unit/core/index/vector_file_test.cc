@@ -165,6 +165,18 @@ TEST(VectorFile, refuses_hostile_footers) {
     }
 }
 
+TEST(VectorFile, refuses_a_wrong_mark_of_rounding) {
+    std::mt19937_64 random(14);
+    TestFiles files;
+    const auto section = files.write(f32_shape(4), random_entries(random, 10, 4));
+    for (const char mark : {'\1', '\2'}) {
+        std::string damaged = content_of(*section.blob);
+        damaged[damaged.size() - 8] = mark;
+        EXPECT_EQ(open_code(files.write_raw(damaged), section.location, f32_shape(4)),
+                  Code::corrupt);
+    }
+}
+
 std::vector<TestEntry> multi_entries(std::mt19937_64& random, uint32_t count, uint32_t dim) {
     std::vector<TestEntry> out = random_entries(random, count, 0);
     for (TestEntry& each : out) {

@@ -166,7 +166,8 @@ TEST(ReplyJson, collection_info_has_qdrants_shape) {
               R"("distance":"Cosine","datatype":"float32","memory":"cached"},"shard_number":1,)"
               R"("replication_factor":1,"write_consistency_factor":1,"on_disk_payload":true},)"
               R"("metadata":{"owner":"x"}},"payload_schema":{},"grape":{"vectors_count":2,)"
-              R"("unflushed_vectors":0,"file_bytes":0,"heap_bytes":0,"version":8,)"
+              R"("unflushed_vectors":0,"file_bytes":0,"disk_bytes":0,"heap_bytes":0,)"
+              R"("mapped_bytes":0,"version":8,)"
               R"("history_hash":"0123456789abcdef",)"
               R"("graphs":{"":{"layout":"fast","file_bytes":4096,"default_ef":64,)"
               R"("method":"graph","codes":"bytes"}}}})");

@@ -84,7 +84,9 @@ TEST(Compaction, a_growing_collection_has_few_files_and_small_joins) {
         ASSERT_TRUE(parts.run(pairs("points", (flushes - 1) * kPoints, kPoints)).ok());
         ASSERT_TRUE(run_compaction(parts.services(), *parts.commit_queue, {1, {}}).ok());
         chunks += parts.shard()->row_files->files().back()->chunks().size();
-        const CompactionPlan plan = compaction_plan(sizes, 1, *parts.shard());
+        const auto snapshot = parts.services().snapshots.current();
+        const CompactionPlan plan = compaction_plan(
+            sizes, *snapshot->state().collections.find(1)->collection, *parts.shard());
         if (plan.merge()) {
             const uint64_t written =
                 run_compaction(parts.services(), *parts.commit_queue, plan).value();

@@ -209,7 +209,7 @@ TEST_F(FieldSegmentTest, narrows_searches_by_fences) {
                   Rows{static_cast<uint32_t>(i)});
     }
     EXPECT_EQ(find(prefix_range("key " + std::string(9, '5'))), Rows{5000});
-    EXPECT_LT(segment_->section().heap_bytes() - segment_->section().blob().heap_bytes(), 16384u);
+    EXPECT_LT(segment_->section().heap_bytes(), 16384u);
 }
 
 // Long keys are no fences, so these searches begin with all keys.

@@ -20,10 +20,10 @@ std::shared_ptr<VectorFile> write_file(storage::BlobStore& blobs, uint32_t liste
     const auto section = write_section(
         **writer, kSparseShape, std::span(&entry, 1), {},
         [&](uint32_t) { return base::Result<base::Bytes>(stored); },
-        [&](storage::BlobWriter& out) -> base::Result<SectionLocation> {
+        {.write_index = [&](storage::BlobWriter& out) -> base::Result<SectionLocation> {
             GRAPE_ASSIGN(const SparseLocation at, write_sparse_section(out, 0, source, 0, 1));
             return SectionLocation{at.offset, at.length};
-        });
+        }});
     const auto identity = (*writer)->finish();
     auto blob = blobs.open(*identity, storage::BlobKind::vectors, storage::Placement::cached);
     return *VectorFile::open(std::move(*blob), *section, kSparseShape, 1);

@@ -239,6 +239,14 @@ public final class Options {
             return this;
         }
 
+        /** Rounds {@code float32} vectors to one byte per dimension and gives them the smallest
+         *  index, so that the collection takes about a third of their size. Default: {@code
+         *  false}. */
+        public CreateCollection small(boolean value) {
+            set("small", value);
+            return this;
+        }
+
         /** Succeed if the collection exists with the same vectors and rules. Default: {@code
          *  false}. */
         public CreateCollection ifNotExists(boolean value) {
@@ -418,6 +426,13 @@ public final class Options {
         /** Another {@code result_cache_bytes}; 0: no cache. Default: unchanged. */
         public UpdateCollection resultCacheBytes(long value) {
             set("result_cache_bytes", value);
+            return this;
+        }
+
+        /** {@code true} makes the collection {@code small} for good, and rounds its stored
+         *  vectors. Default: unchanged. */
+        public UpdateCollection small(boolean value) {
+            set("small", value);
             return this;
         }
 
