@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "core/base/clock.h"
+#include "core/base/system/machine.h"
 #include "core/base/system/memory.h"
 #include "core/base/system/prefetch.h"
 #include "core/base/system/strict_files.h"
@@ -107,6 +108,7 @@ class FileMap {
     // Loads the file's bytes [offset, offset + size) into memory, or returns the read error.
     Status populate(uint64_t offset, uint64_t size, const std::string& path) const;
     void note_small_read(uint64_t offset, uint64_t size) const;
+    void prefer_huge_pages() const { base::system::prefer_huge_pages(data_, size_); }
     void end_moves() const {
         for (auto& each : heat_) each.store(kHotPages, std::memory_order_relaxed);
     }
@@ -295,6 +297,11 @@ Result<std::shared_ptr<Blob>> open_cached_blob(std::shared_ptr<BlobDirectory> di
     if (!mapped) return std::shared_ptr<Blob>();
     // A request reads too few payloads to gain from huge pages.
     if (opened.file.name().kind == BlobKind::payloads) map->end_moves();
+    // A search reads hundreds of places in an index, and many systems cannot move pages of files. A
+    // file that may not stay in memory would be read again in far too large steps.
+    if (opened.file.name().kind == BlobKind::graph && map->size() >= kHugePageBytes &&
+        map->size() <= base::system::usable_machine().memory_bytes / 8)
+        map->prefer_huge_pages();
     return std::shared_ptr<Blob>(
         std::make_shared<CachedBlob>(std::move(opened.file), std::move(map)));
 }

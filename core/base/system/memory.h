@@ -23,6 +23,8 @@ void unmap_file(uint8_t* data, size_t size);
 // Reads a part of a mapping into memory, so that a failure is an error and not a signal. Where the
 // system cannot do that, returns EINVAL.
 int load_pages(uint8_t* data, size_t size);
+// A hint to load a mapping in whole huge pages.
+void prefer_huge_pages(uint8_t* data, size_t size);
 // Moves kHugePageBytes of a mapping to one huge page. Returns false if the system does not.
 bool move_to_huge_page(uint8_t* data);
 

@@ -51,7 +51,7 @@ uint8_t* allocate_pages(size_t size, bool is_huge) {
     const size_t before = (0 - reinterpret_cast<uintptr_t>(block)) % kHugePageBytes;
     if (before != 0) ::munmap(block, before);
     ::munmap(block + before + rounded, kHugePageBytes - before);
-    ::madvise(block + before, rounded, MADV_HUGEPAGE);  // only a hint
+    prefer_huge_pages(block + before, rounded);
     return block + before;
 }
 
@@ -59,6 +59,10 @@ int load_pages(uint8_t* data, size_t size) {
     constexpr int kPopulateRead = 22;  // since Linux 5.14; older kernels return EINVAL
     const size_t past = reinterpret_cast<uintptr_t>(data) % page_bytes();
     return ::madvise(data - past, size + past, kPopulateRead) == 0 ? 0 : errno;
+}
+
+void prefer_huge_pages(uint8_t* data, size_t size) {
+    ::madvise(data, size, MADV_HUGEPAGE);
 }
 
 bool move_to_huge_page(uint8_t* data) {
@@ -73,6 +77,8 @@ uint8_t* allocate_pages(size_t size, bool) {
 int load_pages(uint8_t*, size_t) {
     return EINVAL;
 }
+
+void prefer_huge_pages(uint8_t*, size_t) {}
 
 bool move_to_huge_page(uint8_t*) {
     return false;

@@ -69,6 +69,8 @@ int load_pages(uint8_t*, size_t) {
     return 0;
 }
 
+void prefer_huge_pages(uint8_t*, size_t) {}
+
 bool move_to_huge_page(uint8_t*) {
     return false;
 }

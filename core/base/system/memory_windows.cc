@@ -47,6 +47,8 @@ int load_pages(uint8_t*, size_t) {
     return EINVAL;
 }
 
+void prefer_huge_pages(uint8_t*, size_t) {}
+
 bool move_to_huge_page(uint8_t*) {
     return false;
 }
