@@ -108,7 +108,7 @@ def test_stored_vectors_are_rounded_in_the_background_and_for_good(folder, embed
         while points.info()["grape"]["file_bytes"] != 2000 * (DIM + 4):
             assert time.monotonic() < deadline
             time.sleep(0.01)
-        with pytest.raises(grapedb.InvalidError, match="small.*1e38"):
+        with pytest.raises(grapedb.InvalidError, match=r"small.*1e38"):
             points.upsert([1], [[3e38] * DIM])
         with pytest.raises(grapedb.InvalidError, match="cannot be turned off"):
             points.update(small=False)
