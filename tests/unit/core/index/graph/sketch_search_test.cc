@@ -137,7 +137,7 @@ TestVectors clusters_and_mixtures() {
         return clumped(random, centre, is_mixed ? 0.002F : 0.025F);
     };
     TestVectors out{graph_shape(kDim),
-                    std::vector<uint8_t>((kInClusters + kBetween) * kDim * sizeof(float)),
+                    std::vector<uint8_t>(size_t{kInClusters + kBetween} * kDim * sizeof(float)),
                     {}};
     for (size_t i = 0; i < out.count(); ++i) {
         vector::encode(draw(i, i >= kInClusters), Datatype::f32, Distance::euclid,
