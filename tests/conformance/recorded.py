@@ -30,8 +30,7 @@ FORMS = ("json", "flatbuffers", "rest", "log")
 JSON, MIXED = 1, 3
 IN_MEMORY_WITHOUT_BACKGROUND = 2 | 4
 # These depend on the machine, the moment or the version.
-VARYING = re.compile(r'\\?"(time|time_s|(?:heap|disk|mapped)_bytes|cpu_target|transaction|position)'
-                     r'\\?": ?("[^"]*"|[\d.e+-]+),?'
+VARYING = re.compile(r'\\?"(time|time_s|heap_bytes|cpu_target|transaction|position)\\?": ?("[^"]*"|[\d.e+-]+),?'
                      r'|"version": ?"[^"]*"|transaction:? \d+')
 
 
