@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/base/bytes.h"
-#include "core/index/flat_search.h"
 #include "core/vector/convert.h"
 
 namespace grape::index {
@@ -298,13 +297,8 @@ const uint8_t* VectorFile::peek(uint32_t position) const {
 }
 
 bool VectorFile::announce(uint32_t position) const {
-    if (const uint64_t bytes = packed_.row_bytes(); bytes != kAnySize) {
-        const uint64_t at = vectors_at_ + position * bytes;
-        const uint8_t* const packed = is_rounded() ? blob_->peek(at, bytes) : nullptr;
-        if (packed == nullptr) return blob_->announce(at, bytes);
-        prefetch_vectors({&packed, 1}, bytes);
-        return false;
-    }
+    if (const uint64_t bytes = packed_.row_bytes(); bytes != kAnySize)
+        return blob_->announce(vectors_at_ + position * bytes, bytes);
     VectorBlock block;
     block.first = position;
     uint64_t start = 0;
