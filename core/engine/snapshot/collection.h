@@ -61,7 +61,7 @@ class Collection {
     storage::Placement side_placement() const;
     index::VectorShape vector_shape(uint32_t vector) const;
     bool is_small() const { return is_small_; }
-    // Whether that setting rounds this vector.
+    // Whether the setting `small` rounds this vector.
     bool rounds(uint32_t vector) const;
     index::FlatShape flat_shape(uint32_t vector) const;
     index::dense::Settings index_settings(uint32_t vector) const;

@@ -86,7 +86,7 @@ struct ShardState {
 
     uint64_t live_vector_bytes() const;
     uint64_t file_vector_bytes() const;
-    size_t heap_bytes() const;  // without that of blobs()
+    size_t heap_bytes() const;  // without the memory of blobs()
     // The open files. A file is listed once for each placement that it has.
     std::set<const storage::Blob*> blobs() const;
     // Estimated memory used by rows that changed since the last row file was written, and by their

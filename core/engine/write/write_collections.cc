@@ -290,7 +290,7 @@ Status apply_update(commit::StagedCommit& staged, const request::UpdateCollectio
     if (request.recall) config.recall = *request.recall == 0 ? std::nullopt : request.recall;
     if (request.vector_index) config.vector_index = request.vector_index;
     if (request.result_cache_bytes) config.result_cache_bytes = request.result_cache_bytes;
-    // Otherwise, replicas could stop at different points of the rounding.
+    // If `small` could end, replicas would keep different vectors: each rounds at its own time.
     if (request.is_small == false && config.is_small == true) {
         return Status::make_invalid(
             "small: cannot be turned off, because the vectors of collection '", request.collection,

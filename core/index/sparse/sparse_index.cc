@@ -101,7 +101,7 @@ Status SparseIndex::read_directory(SparseLocation location, uint32_t count) {
 }
 
 size_t SparseIndex::heap_bytes() const {
-    const bool is_file = blob_->identity().file_number != 0;  // which the shard counts
+    const bool is_file = blob_->identity().file_number != 0;  // the shard counts the files
     return sizeof(*this) + partitions_.capacity() * sizeof(Partition) +
            (is_file ? 0 : blob_->heap_bytes());
 }
