@@ -182,6 +182,28 @@ def a_shard_moves_under_load_while_nodes_die(folder):
         cluster.check_agreement()
 
 
+def a_move_refuses_no_write_after_its_first_fetch_has_failed(folder):
+    with Cluster(folder, cluster__rebalance=False, **SMALL_LOG) as cluster:
+        cluster.create(replication_factor=1)
+        fill(cluster, 1000)
+        source = cluster.leader()
+        for target in sorted({1, 2, 3} - {source}):
+            os.rmdir(copies := f"{folder}/node{target}/db/copies")
+            open(copies, "wb").close()
+            assert change_shard(cluster, "move_shard", from_peer_id=source, to_peer_id=target).result
+            wait_until(lambda: any(each["is_stalled"] for each in cluster.replicas()))
+            os.remove(copies)
+            os.mkdir(copies)
+
+            def has_moved(target=target):
+                assert cluster[target].send("PUT", "/collections/c/points", POINT).result
+                return [each["peer_id"] for each in cluster.replicas()] == [target]
+
+            wait_until(has_moved)
+            cluster.wait_for_replicas([target])
+            source = target
+
+
 def a_move_can_be_aborted_and_replicas_added(folder):
     with Cluster(folder, cluster__rebalance=False) as cluster:
         cluster.create(replication_factor=1)

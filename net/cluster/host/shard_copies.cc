@@ -234,8 +234,7 @@ bool Shards::take_half(const LanePointer& lane, const Job& job) {
                                      job.node != node_of(job.replica.id);
             if (state == Half::State::failed || needs_newer) return false;
             enqueue(lane, [this, &lane = *lane, key = job.replica, state] {
-                report_(
-                    Synced{key, state == Half::State::complete ? lane.data.applied() : 0, true});
+                end_fetch(lane, key, state == Half::State::complete ? lane.data.applied() : 0);
                 return Status();
             });
             return true;
@@ -390,8 +389,21 @@ Status Shards::install_copy(Lane& lane, ReplicaKey key) {
         lane.measured_index = 0;
     }
     base::remove_tree(copy);
-    report_(Synced{key, replaces ? index : 0, true});
+    end_fetch(lane, key, replaces ? index : 0);
     return {};
+}
+
+// A replica with data may lead before the next inspection. If it still counted as stalled by an
+// earlier attempt, its shard would refuse writes.
+void Shards::end_fetch(Lane& lane, ReplicaKey key, uint64_t index) {
+    if (index != 0) {
+        {
+            const base::MutexLock lock(mutex_);
+            lane.fetch_failure = {};
+        }
+        report_(Stalled{key, !check_disk().ok() || !failure_of(key.id).ok()});
+    }
+    report_(Synced{key, index, true});
 }
 
 // All transfers of a node share the rate.

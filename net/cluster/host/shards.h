@@ -156,6 +156,8 @@ class Shards {
     base::Path unfinished_path(ReplicaId replica) const;
     void delete_unfinished(Lane& lane, ReplicaId replica);
     base::Status install_copy(Lane& lane, ReplicaKey key);
+    // `index` is 0 if the fetch has brought no data.
+    void end_fetch(Lane& lane, ReplicaKey key, uint64_t index);
     base::Status pace(size_t bytes);
 
     const Options& options_;
