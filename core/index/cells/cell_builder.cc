@@ -196,9 +196,11 @@ Result<Centres> CellBuilder::train(std::span<const uint32_t> sample, uint64_t wi
         is_far = place.data != nullptr && place.data->is_far();
     }
     uint64_t size = std::min(uint64_t{cells} * kSamplePerCentre, sample.size() * width);
-    // Training reads each point several times, and in no order. So far ones must fit into memory.
-    if (const uint64_t fitting = options_.memory_bytes / 2 / row_bytes + 1;
-        is_far && size > fitting) {
+    // Training reads each point several times, and in no order. So far ones must fit into memory,
+    // and cold ones stay there if they do.
+    const uint64_t fitting = options_.memory_bytes / 2 / row_bytes + 1;
+    const bool keeps = is_far || (options_.has_cold_vectors && size <= fitting);
+    if (is_far && size > fitting) {
         size = fitting;
         cells = static_cast<uint32_t>(std::min<uint64_t>(cells, size / kFewestPerCentre + 1));
     }
@@ -212,8 +214,8 @@ Result<Centres> CellBuilder::train(std::span<const uint32_t> sample, uint64_t wi
         return {};
     };
     std::vector<uint8_t> kept;
-    kept.reserve(is_far ? static_cast<size_t>(size) * row_bytes : 0);
-    for (uint64_t index = 0; is_far && index < size; ++index) {
+    kept.reserve(keeps ? static_cast<size_t>(size) * row_bytes : 0);
+    for (uint64_t index = 0; keeps && index < size; ++index) {
         if (options_.stop()) return Status::make_cancelled("cells: stopped");
         for (uint64_t i = index; index % kAnnounced == 0 && i < std::min(size, index + kAnnounced);
              ++i) {
@@ -227,7 +229,7 @@ Result<Centres> CellBuilder::train(std::span<const uint32_t> sample, uint64_t wi
     training.sample_size = static_cast<uint32_t>(size);
     training.read = [&](uint32_t index, Point& out) -> Status {
         const auto use = [&](const uint8_t* stored) { space_.point_of_stored(stored, out); };
-        if (!is_far) return with_vector(index, use);
+        if (!keeps) return with_vector(index, use);
         use(&kept[index * row_bytes]);
         return {};
     };

@@ -15,6 +15,7 @@ struct BuildOptions {
     // If it returns true, calls end with Code::cancelled.
     std::function<bool()> stop = [] { return false; };
     std::function<void(uint64_t rows)> progress = [](uint64_t) {};  // gets the rows encoded so far
+    bool has_cold_vectors = false;
 };
 
 // The cells of a file before they have entries.

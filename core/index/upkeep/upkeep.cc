@@ -97,7 +97,7 @@ Status update(Host& host, uint64_t percent) {
 Status run_cell_build(Host& host, bool is_shown, const CellBuild& build) {
     // A graph build that has paused for this one may use a part of the budget.
     const base::MemoryBudget& budget = host.build_memory;
-    const cells::BuildOptions options{
+    cells::BuildOptions options{
         std::min(host.sizes.partition_build_bytes_max,
                  budget.bytes_max() - std::min(budget.used(), budget.bytes_max())),
         [&host] { return host.is_awaited() ? host.cores : 1; }, host.stop,
@@ -109,6 +109,7 @@ Status run_cell_build(Host& host, bool is_shown, const CellBuild& build) {
     Status built;
     for (const bool is_first : {true, false}) {
         GRAPE_ASSIGN(const Current vector, host.current());
+        options.has_cold_vectors = vector.settings.is_cold();
         built = vector.vectors != nullptr ? build(vector, options, is_first) : Status();
         if (is_shown) host.progress.building = host.progress.building_linked = 0;
         if (built.code() != base::Code::corrupt) break;
