@@ -3,7 +3,7 @@ graph_sources = files(
   'graph/graph_builder.cc', 'graph/graph_code.cc', 'graph/graph_header.cc', 'graph/graph_reuse.cc',
   'graph/graph_search.cc', 'graph/graph_section.cc', 'graph/graph_segment.cc', 'graph/link_choice.cc',
   'graph/link_filler.cc', 'graph/node_array.cc', 'graph/sketch_query.cc', 'graph/sketcher.cc',
-  'graph/scale_training.cc', 'graph/search_limits.cc', 'packing/code_packer.cc', 'packing/missed_share.cc',
+  'graph/scale_training.cc', 'graph/search_limits.cc', 'packing/missed_share.cc',
   'recall/equal_vectors.cc', 'recall/exact_sample.cc', 'recall/recall_measure.cc',
   'recall/scale_choice.cc',
 )

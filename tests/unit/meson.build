@@ -10,7 +10,7 @@ unit_tests = {
     'core/payload/payload_values_test.cc', 'core/payload/point_id_test.cc', 'core/vector/convert_test.cc',
     'core/vector/distance_test.cc', 'core/vector/packed_test.cc', 'core/vector/sparse_test.cc',
     'core/vector/codes/code_distance_test.cc', 'core/vector/codes/code_encode_test.cc',
-    'core/vector/codes/entries_test.cc', 'core/vector/codes/hadamard_test.cc', 'core/vector/codes/packing_test.cc',
+    'core/vector/codes/entries_test.cc', 'core/vector/codes/hadamard_test.cc',
     'core/vector/codes/search_kernels_test.cc',
   )},
   'index': {'sources': files(

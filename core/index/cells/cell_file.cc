@@ -11,7 +11,7 @@ namespace {
 using base::Result;
 using base::Status;
 
-constexpr uint32_t kCellMagic = 0x314C4347;  // "GCL1"
+constexpr uint32_t kCellMagic = 0x324C4347;  // "GCL2"
 // "GTN1" and "GPT1" of version 0.4, and "GLS1" of 0.5
 constexpr uint32_t kOldMagics[] = {0x314E5447, 0x31545047, 0x31534C47};
 constexpr size_t kCellFooterBytes = 64, kCellBytes = 20, kGroupBytes = 24, kListAlignment = 64;

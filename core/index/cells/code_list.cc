@@ -41,7 +41,7 @@ EntryEncoder::EntryEncoder(const Space& space, ListLayout layout)
       layout_(layout),
       rest_(space.dim()),
       levels_(space.dim()),
-      fields_(layout.code_bytes() / layout.bits * 8) {}
+      fields_(layout.code_bytes() * 8 / layout.bits) {}
 
 // r is about factor * l. So the squared distance of a query q is about
 //   |q - centre|^2 + r * r + 2 factor * l * (centre - origin) - 2 factor * l * (q - origin).
@@ -56,7 +56,7 @@ void EntryEncoder::encode(const Point& point, const uint8_t* centre, const uint8
     kernels.subtract(point.values.data(), centre, dim, rest);
     const float squares = space_.product(rest, rest);
     const float apart =
-        vector::codes::kLevelDistance * std::sqrt(squares / static_cast<float>(dim));
+        vector::codes::field_facts(2).level_distance * std::sqrt(squares / static_cast<float>(dim));
     const int outer = bits == 2 ? 1 : 0;
     const float middle = bits == 2 ? 1.5F : 0.5F;
     for (size_t d = 0; d < dim; ++d) {

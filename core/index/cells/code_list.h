@@ -24,7 +24,7 @@ struct ListLayout {
     static ListLayout of_vectors(uint32_t dim) { return {dim, dim >= 256 ? 1U : 2U}; }
     static ListLayout of_centres(uint32_t dim) { return {dim, 2}; }
 
-    size_t code_bytes() const { return size_t{vector::codes::field_groups(dim)} * bits; }
+    size_t code_bytes() const { return vector::codes::entry_code_bytes(dim, bits); }
     size_t entry_bytes() const { return code_bytes() + 4; }
     size_t items_at() const { return dim * sizeof(float); }
     uint64_t entries_at(uint64_t count) const { return items_at() + 4 * count; }

@@ -22,14 +22,12 @@ Scanner::Scanner(const Space& space, bool by_product)
     : space_(space),
       by_product_(by_product),
       root_of_dim_(std::sqrt(static_cast<float>(space.dim()))),
-      per_root_(1 / std::sqrt(std::max(static_cast<float>(space.dim()) - 1, 1.0F))) {
-    query_.per_a = by_product ? 0 : 1;
-}
+      per_root_(1 / std::sqrt(std::max(static_cast<float>(space.dim()) - 1, 1.0F))) {}
 
 void Scanner::start() {
     GRAPE_DCHECK(size_ == 0);
     length_ = std::sqrt(double{space_.product(point_.values.data(), point_.values.data())});
-    frames_[0].origin = frames_[1].origin = nullptr;
+    for (Frame& frame : frames_) frame.origin = nullptr;
 }
 
 // Allows for the rounding of exact scores and of the rotation. The length of an f16 vector differs
@@ -71,35 +69,35 @@ void Scanner::collect(std::vector<float>& out, float deviations) {
     deviations_ = deviations;
 }
 
-// The kernel reads whole steps of codes, and finds zeros for the groups that do not exist.
-void Scanner::make_tables(const uint8_t* origin, Frame& frame) {
+void Scanner::make_query(Frame& frame) {
     const vector::codes::SearchKernels& kernels = vector::codes::search_kernels();
     const float* from = point_.values.data();
     if (!by_product_) {
         rest_.resize(space_.dim());
-        kernels.subtract(from, origin, rest_.size(), rest_.data());
+        kernels.subtract(from, frame.origin, rest_.size(), rest_.data());
         from = rest_.data();
     }
-    frame.tables.resize(vector::codes::table_bytes(space_.dim()));
-    float per_step = 0;
-    frame.sum = kernels.scale_to_tables(from, space_.dim(), &per_step, frame.tables.data());
-    frame.step = 1 / per_step;
-    frame.origin = origin;
+    frame.tables.resize(vector::codes::table_bytes(space_.dim(), frame.bits));
+    frame.query = kernels.entry_query(from, space_.dim(), frame.bits, frame.tables.data());
+    frame.query.per_a = by_product_ ? 0 : 1;
 }
 
 // Products need no origin, so the point itself stands for the one of all lists.
 void Scanner::use(const CodeList& list) {
     const uint8_t* const origin = by_product_ ? bytes_of(point_.values.data()) : list.origin;
     GRAPE_DCHECK(origin != nullptr);
-    if (origin == frames_[0].origin && list.layout.bits == bits_) return;
+    const auto suits = [&](const Frame& frame) {
+        return frame.origin == origin && frame.bits == list.layout.bits;
+    };
+    if (suits(frames_[0])) return;
     flush();
-    if (origin != frames_[0].origin) std::swap(frames_[0], frames_[1]);
-    Frame& frame = frames_[0];
-    if (origin != frame.origin) make_tables(origin, frame);
-    bits_ = list.layout.bits;
+    for (size_t i = 1; i < frames_.size() && !suits(frames_[0]); ++i)
+        std::swap(frames_[0], frames_[i]);
     entry_bytes_ = list.layout.entry_bytes();
-    kernel_ = vector::codes::compare_entries(bits_);
-    query_.use_tables(frame.tables.data(), space_.dim(), bits_, frame.step, frame.sum);
+    if (suits(frames_[0])) return;
+    frames_[0].origin = origin;
+    frames_[0].bits = list.layout.bits;
+    make_query(frames_[0]);
 }
 
 // The margin is how much the product of the point with the levels of an entry is rarely off: from
@@ -110,10 +108,10 @@ void Scanner::begin(const CodeList& list, const Estimate& centre, uint32_t numbe
     use(list);
     const float above = centre.likely - centre.least;
     const double squares = by_product_ ? length_ * length_ : std::max(centre.likely + above, 0.0F);
-    const float levels = (bits_ == 2 ? 1.1F : 0.5F) * root_of_dim_;
+    const float levels = (list.layout.bits == 2 ? 1.1F : 0.5F) * root_of_dim_;
     const float of_code = list.facts.spread * std::min(1.0F, deviations_ * per_root_);
     const float of_numbers = 0x1p-7F * std::min(1.0F, deviations_) * levels;
-    const double of_step = deviations_ * frames_[0].step * levels * kRoundingError;
+    const double of_step = deviations_ * frames_[0].query.step * levels * kRoundingError;
     const auto margin = static_cast<float>(
         std::sqrt(squares * (of_code * of_code + of_numbers * of_numbers) + of_step * of_step));
     if (size_ != 0 && run_places_[size_ - 1] == run_) ++run_;
@@ -184,8 +182,9 @@ void Scanner::flush() {
         size_ == kBatchEntries &&
         expected_.size() >= bytes + kBatchEntries * vector::codes::kEntryStepBytes;
     float least[kBatchEntries];
-    const uint64_t near =
-        kernel_(query_, batch_, {size_, bound_, prefetches ? expected_.data() : nullptr}, least);
+    const vector::codes::EntryQuery& query = frames_[0].query;
+    const uint64_t near = query.compare(
+        query, batch_, {size_, bound_, prefetches ? expected_.data() : nullptr}, least);
     if (prefetches) expected_ = expected_.subspan(bytes);
     const uint32_t size = std::exchange(size_, 0);
     if (values_ != nullptr) {

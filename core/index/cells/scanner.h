@@ -54,12 +54,12 @@ class Scanner {
     void expect(base::Bytes next);
 
   private:
-    // The tables of the point minus an origin.
+    // The point minus an origin, for fields of one size.
     struct Frame {
         const uint8_t* origin = nullptr;
+        uint32_t bits = 0;
         graph::AlignedBytes tables;
-        float step = 0;   // to which the values in the tables were rounded
-        int32_t sum = 0;  // of these values
+        vector::codes::EntryQuery query;
     };
     // The entries of one list.
     struct Run {
@@ -70,7 +70,7 @@ class Scanner {
     };
 
     void use(const CodeList& list);
-    void make_tables(const uint8_t* origin, Frame& frame);
+    void make_query(Frame& frame);
     void end_adding(size_t count);
     void append(uint64_t near, const float* least);
 
@@ -80,18 +80,15 @@ class Scanner {
     Point point_;
     double length_ = 0;
     std::vector<float> rest_;
-    std::array<Frame, 2> frames_;  // the one in use, and the one before
+    std::array<Frame, 3> frames_;  // the one in use, and those before
 
     std::vector<Estimate>* estimates_ = nullptr;
     std::vector<float>* values_ = nullptr;
     float bound_ = 0, deviations_ = 0;
     base::Bytes expected_;
 
-    // All waiting entries have the same origin and bits.
-    uint32_t bits_ = 0;
+    // All waiting entries belong to the first frame.
     size_t entry_bytes_ = 0;
-    vector::codes::CompareEntries kernel_ = nullptr;
-    vector::codes::EntryQuery query_;
     vector::codes::EntryBatch batch_;
     uint32_t size_ = 0;
     uint8_t run_ = 0;  // the place of the last one

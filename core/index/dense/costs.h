@@ -39,16 +39,18 @@ struct Costs {
 
     // One code of a graph in memory, for a known row.
     static double graph_code(const graph::GraphSegment& graph) {
-        return 40 + static_cast<double>(graph.block_shape().code_bytes) / 6;
+        const size_t bytes =
+            graph.is_packed() ? graph.sketches().stride() : graph.shape().code_bytes();
+        return 40 + static_cast<double>(bytes) / 6;
     }
     // If a filter passes m of n rows, a graph search makes this many visits times n / m for each
     // candidate that it keeps.
     static double visits_per_candidate(const graph::GraphSegment& graph) {
-        return graph.has_sketches() ? 1.4 : 14;
+        return graph.is_fast() ? 1.4 : 14;
     }
     static double visit(const graph::GraphSegment& graph) {
         if (!graph.is_in_memory()) return read;
-        return graph_code(graph) * (graph.has_sketches() ? 12 : 4);
+        return graph_code(graph) * (graph.is_fast() ? 12 : 4);
     }
 
     // A walk through cells of `size` entries, of which a `share` passes the filter.

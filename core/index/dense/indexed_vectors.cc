@@ -24,7 +24,7 @@ Description describe_partitions(const cells::CellSet& partitions, float target) 
 }
 
 Description describe_graph(const graph::GraphSegment& graph, float target) {
-    Description out{graph.has_sketches() ? "fast" : "compact", graph.codes_name(), "graph",
+    Description out{graph.is_fast() ? "fast" : "compact", graph.codes_name(), "graph",
                     graph.blob().identity().size_bytes, graph.defaults().ef};
     if (const auto* const step = graph.step_for(target)) {
         out.default_ef = step->ef;

@@ -146,7 +146,7 @@ uint32_t Planner::ef() const {
     if (wish_.ef != 0 || !unchecked) return wish_.ef;
     // The recall was measured with a search that keeps more candidates for hard queries.
     const graph::GraphSegment& graph = *indexes_.graph;
-    const bool is_hard = graph.has_sketches() && default_ef() > graph.defaults().ef;
+    const bool is_hard = graph.is_fast() && default_ef() > graph.defaults().ef;
     return std::max(default_ef() * (is_hard ? 2 : 1), kUncheckedEfMin);
 }
 
@@ -154,7 +154,7 @@ uint32_t Planner::ef() const {
 double Planner::expected_visits() const {
     const double share =
         static_cast<double>(matching() + 1) / static_cast<double>(indexes_.current + 1);
-    const bool adapts = indexes_.graph->has_sketches() && ef() == 0;
+    const bool adapts = indexes_.graph->is_fast() && ef() == 0;
     const uint64_t candidates = adapts ? graph::ef_under_filter(kept(), wanted(), share) : kept();
     return static_cast<double>(candidates) * Costs::visits_per_candidate(*indexes_.graph) / share;
 }

@@ -4,6 +4,7 @@
 //   bool links(node, const uint8_t** links)          valid until the next call of links()
 //   bool codes(nodes, count, const uint8_t** codes)  valid until the next call of codes()
 //   const BlockShape& shape()
+// In the place of codes(), it may have `bool measure(nodes, uint32_t* distances)`.
 // If reading fails, these functions return false, and so does beam_search(); `Nodes` keeps the
 // error. beam_search() also returns false at a link to a node that does not exist, because the file
 // may be damaged. Not thread-safe: each search has its own `Nodes` and BeamScratch.
@@ -30,8 +31,8 @@ inline constexpr uint32_t kDegreeMax = 128;
 struct BeamScratch {
     CandidatePool pool;
     VisitedSet visited;
-    AlignedBytes code;      // of the query
-    AlignedBytes prepared;  // the query for packed codes, or a copy of a node's code
+    AlignedBytes code;  // of the query
+    AlignedBytes copy;  // of a node's code
     std::vector<float> floats;
     std::vector<uint64_t>* expanded = nullptr;  // if set, searches append their entries
     // For SketchSearch:
@@ -42,7 +43,7 @@ struct BeamScratch {
 
     size_t heap_bytes() const {
         return pool.heap_bytes() + frontier.heap_bytes() + visited.heap_bytes() + code.size() +
-               prepared.size() + sketches.heap_bytes() + floats.capacity() * sizeof(float) +
+               copy.size() + sketches.heap_bytes() + floats.capacity() * sizeof(float) +
                met.heap_bytes() + starts.capacity() * sizeof(uint64_t);
     }
 };
@@ -72,11 +73,8 @@ class MemoryNodes {
         return true;
     }
     bool block(uint32_t node, const uint8_t** out) const { return codes(&node, 1, out); }
-    bool sketches(std::span<const uint32_t> nodes, const uint8_t** out) const {
-        const uint8_t* const first = sketches_;
-        const size_t bytes = sketch_bytes_;
-#pragma GCC unroll 4
-        for (const uint32_t node : nodes) *out++ = first + bytes * node;
+    bool sketches(std::span<const uint32_t> nodes, ScatteredEntries* out) const {
+        *out = plan_sketches(nodes);
         return true;
     }
     void prefetch_links(uint32_t node) const {
@@ -90,13 +88,16 @@ class MemoryNodes {
     }
     void request_sketches(std::span<const uint32_t> nodes) const {
         const size_t bytes = sketch_bytes_;
-        for (size_t at = 0; at < bytes; at += 64) {
-            const uint8_t* const first = sketches_ + at;
+        // Other sizes than these cross the borders of lines.
+        const size_t end = bytes + (std::has_single_bit(bytes) ? 0 : 63);
+        for (size_t at = 0; at < end && !nodes.empty(); at += 64) {
+            const uint8_t* const first = sketches_ + std::min(at, bytes - 1);
+#pragma GCC unroll 4
             for (const uint32_t node : nodes) base::system::prefetch(first + bytes * node);
         }
     }
     // Instead leaves that to the caller.
-    vector::codes::ScatteredEntries plan_sketches(std::span<const uint32_t> nodes) const {
+    ScatteredEntries plan_sketches(std::span<const uint32_t> nodes) const {
         return {sketches_, sketch_bytes_, nodes.data(), static_cast<uint32_t>(nodes.size())};
     }
     static base::Status status() {
@@ -116,10 +117,14 @@ template <typename Nodes, typename MayAnswer>
 bool score_into_pool(Nodes& nodes, const BeamQuery& query, std::span<const uint32_t> fresh,
                      CandidatePool& pool, MayAnswer& may_answer) {
     if (fresh.empty()) return true;
-    const uint8_t* codes[kDegreeMax];
     uint32_t distances[kDegreeMax];
-    if (!nodes.codes(fresh.data(), fresh.size(), codes)) return false;
-    query.kernel(query.code, codes, fresh.size(), query.code_bytes, distances);
+    if constexpr (requires { nodes.measure(fresh, distances); }) {
+        if (!nodes.measure(fresh, distances)) return false;
+    } else {
+        const uint8_t* codes[kDegreeMax];
+        if (!nodes.codes(fresh.data(), fresh.size(), codes)) return false;
+        query.kernel(query.code, codes, fresh.size(), query.code_bytes, distances);
+    }
     // The first loop has no branch that the CPU cannot predict.
     uint32_t near[kDegreeMax];
     size_t size = 0;

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "core/index/graph/graph_header.h"
-#include "core/index/packing/code_packer.h"
 #include "core/index/vector_segment.h"
 
 namespace grape::index::graph {
@@ -31,17 +30,12 @@ struct BuiltGraph {
     Entrances entrances;
     std::vector<uint32_t> order;  // the nodes in the order of the file
     SearchDefaults defaults;
-    // Null if the codes in the file are not packed.
-    std::unique_ptr<const packing::CodePacker> packer;
-    std::vector<uint8_t> packed;  // the packed code of each node
+    vector::codes::Packing packing = vector::codes::Packing::none;
     std::optional<Sketcher> sketcher;
     uint8_t* sketches = nullptr;      // by node, in the memory of `blocks`
     std::vector<uint32_t> originals;  // for each copy: the position of its original in `order`
 
-    vector::codes::Packing packing() const {
-        return packer == nullptr ? vector::codes::Packing::none : packer->packing();
-    }
-    uint8_t* sketch(uint32_t node) const { return sketches + sketcher->format().bytes() * node; }
+    uint8_t* sketch(uint32_t node) const { return sketches + sketcher->format().bytes * node; }
     void set_links(uint32_t node, std::span<const uint32_t> targets) {
         write_links(blocks.links(node), blocks.shape.degree, targets);
     }

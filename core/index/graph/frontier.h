@@ -1,73 +1,123 @@
 // Frontier: the nodes that a graph search may visit next, about in the order of their estimated
-// distances. Estimates are rough, so those that agree to 7 bits share a bucket, in any order. Then
-// no operation has to compare or move entries.
+// distances. A search visits few of them, so they stay in the *batches* in which they were
+// estimated, and only the nearest of each batch is ranked. Estimates are rough, so those that agree
+// to 7 bits share a bucket, in any order. Then no operation has to compare or move batches.
 //
 // Not thread-safe: belongs to one search.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <bit>
+#include <cmath>
 #include <cstdint>
+#include <cstring>
+#include <span>
 #include <vector>
+
+#include "core/base/check.h"
+#include "core/index/graph/graph_blocks.h"
 
 namespace grape::index::graph {
 
 class Frontier {
   public:
+    static constexpr uint32_t batch_size = 32;
     struct Entry {
-        float estimate = 0;  // from 1 to 2^30
-        uint32_t node = 0;
-        uint32_t next = 0;  // in its bucket, plus one
+        float estimate = 0;  // from limited(), but for its last five bits
+        uint32_t node = kNoNode;
     };
 
-    static float limited(float value) {
-        value = value > 1 ? value : 1;
-        return value < 0x1p30F ? value : 0x1p30F;
+    // At least 1, and less than 2^30.
+    template <typename Numbers>
+    static Numbers limited(Numbers value) {
+        value = value > 1 ? value : Numbers{} + 1;
+        return value < 0x1.fp29F ? value : Numbers{} + 0x1.fp29F;
     }
     void clear() {
-        entries_.clear();
+        size_ = 0;
         buckets_ = {};
         words_ = 0;
     }
-    // The estimate may be any number, or NaN.
-    void add(float estimate, uint32_t node) {
-        estimate = limited(estimate);
-        const uint32_t bucket = bucket_of(estimate);
-        const uint64_t word = buckets_[bucket / 64];
-        const auto is_used = static_cast<uint32_t>(word >> bucket % 64 & 1);
-        entries_.push_back({estimate, node, firsts_[bucket] * is_used});
-        firsts_[bucket] = static_cast<uint32_t>(entries_.size());
-        buckets_[bucket / 64] = word | uint64_t{1} << bucket % 64;
-        words_ |= uint64_t{1} << bucket / 64;
+    // `estimates` has `batch_size` numbers, which may be NaN. The first are those of the nodes.
+    void add(const float* estimates, std::span<const uint32_t> nodes) {
+        GRAPE_DCHECK(!nodes.empty() && nodes.size() <= batch_size);
+        if (size_ == batches_.size()) batches_.resize(2 * batches_.size() + 16);
+        Batch& batch = batches_[size_];
+        std::ranges::copy(nodes, batch.nodes);
+#pragma GCC unroll 8
+        for (uint32_t i = 0; i < batch_size; i += 4) {
+            Floats four;
+            std::memcpy(&four, estimates + i, sizeof(four));
+            const Words keys =
+                (std::bit_cast<Words>(limited(four)) & ~(batch_size - 1)) | (Words{0, 1, 2, 3} + i);
+            std::memcpy(batch.keys + i, &keys, sizeof(keys));
+        }
+        std::fill(batch.keys + nodes.size(), batch.keys + batch_size, HUGE_VALF);
+        rank(size_++, HUGE_VALF);
     }
-    // Removes one of the nearest entries, if it is below the limit, and otherwise returns null. It
-    // may drop others that are not. The entry is valid until add().
-    const Entry* take(float limit) {
+    // Removes one of the nearest entries, if it is below the limit, and otherwise returns one
+    // without a node. It may drop others that are not below it.
+    Entry take(float limit) {
         for (const uint32_t last = bucket_of(limited(limit)); words_ != 0;) {
             const auto index = static_cast<uint32_t>(std::countr_zero(words_));
             uint64_t& word = buckets_[index];
             const uint32_t bucket = index * 64 + static_cast<uint32_t>(std::countr_zero(word));
             if (bucket > last) break;
-            const Entry& entry = entries_[firsts_[bucket] - 1];
-            firsts_[bucket] = entry.next;
-            word &= word - (entry.next == 0 ? 1 : 0);
+            const uint32_t number = firsts_[bucket] - 1;
+            Batch& batch = batches_[number];
+            firsts_[bucket] = batch.next;
+            word &= word - (batch.next == 0 ? 1 : 0);
             words_ &= words_ - (word == 0 ? 1 : 0);
-            if (entry.estimate < limit) return &entry;
+            const float estimate = batch.least;
+            if (estimate >= limit) continue;
+            const uint32_t place = std::bit_cast<uint32_t>(estimate) % batch_size;
+            batch.keys[place] = HUGE_VALF;
+            rank(number, limit);
+            return {estimate, batch.nodes[place]};
         }
-        return nullptr;
+        return {};
     }
-    size_t heap_bytes() const { return entries_.capacity() * sizeof(Entry); }
+    size_t heap_bytes() const {
+        return batches_.capacity() * sizeof(Batch);
+    }
 
   private:
     static constexpr size_t kWords = 64;
+    using Floats = float __attribute__((vector_size(16)));
+    using Words = uint32_t __attribute__((vector_size(16)));
+    struct alignas(16) Batch {
+        float keys[batch_size];  // estimates that end in their places; infinite once taken
+        uint32_t nodes[batch_size];
+        float least;
+        uint32_t next;  // in its bucket, plus one
+    };
 
     static uint32_t bucket_of(float value) {
         return (std::bit_cast<uint32_t>(value) - std::bit_cast<uint32_t>(1.0F)) >> 16;
     }
+    // Puts a batch into the bucket of its nearest node, if that is below the limit.
+    void rank(uint32_t number, float limit) {
+        const auto lower = [](Floats a, Floats b) { return a < b ? a : b; };
+        Batch& batch = batches_[number];
+        const auto keys = std::bit_cast<std::array<Floats, batch_size / 4>>(batch.keys);
+        Floats least = lower(lower(lower(keys[0], keys[1]), lower(keys[2], keys[3])),
+                             lower(lower(keys[4], keys[5]), lower(keys[6], keys[7])));
+        least = lower(least, __builtin_shufflevector(least, least, 2, 3, 0, 1));
+        batch.least = lower(least, __builtin_shufflevector(least, least, 1, 0, 3, 2))[0];
+        if (batch.least >= limit) return;
+        const uint32_t bucket = bucket_of(batch.least);
+        const uint64_t word = buckets_[bucket / 64];
+        batch.next = firsts_[bucket] * static_cast<uint32_t>(word >> bucket % 64 & 1);
+        firsts_[bucket] = number + 1;
+        buckets_[bucket / 64] = word | uint64_t{1} << bucket % 64;
+        words_ |= uint64_t{1} << bucket / 64;
+    }
 
-    std::vector<Entry> entries_;
+    std::vector<Batch> batches_;
+    uint32_t size_ = 0;  // of those in use
     std::array<uint32_t, kWords * 64>
-        firsts_{};                            // by bucket, like Entry::next; valid if it is used
+        firsts_{};                            // by bucket, like Batch::next; valid if it is used
     std::array<uint64_t, kWords> buckets_{};  // a bit for each used bucket
     uint64_t words_ = 0;                      // a bit for each of these words that is not 0
 };

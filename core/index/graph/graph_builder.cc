@@ -72,17 +72,12 @@ Status check(const GraphShape& shape, const GraphBuildOptions& options, uint64_t
     if (options.ef == 0 || options.ef > kEfMax) {
         return Status::make_invalid("graph: ef: must be 1 to ", kEfMax);
     }
-    if (options.packing != vector::codes::Packing::none && !has_bits(options.packing))
+    if (options.packing != vector::codes::Packing::none && bits_of_two(options.packing) == 0)
         return Status::make_invalid("graph: packing: must be 0 to 4, or 10");
     if (nodes == 0 || nodes >= kNoNode) {
         return Status::make_invalid("graph: must have 1 to ", kNoNode - 1, " nodes");
     }
     return {};
-}
-
-SketchFormat sketch_format(const GraphShape& shape, const GraphBuildOptions& options) {
-    return options.packing == vector::codes::Packing::none ? SketchFormat::of(shape)
-                                                           : SketchFormat();
 }
 
 // The room for BuiltGraph::weigh() in a block.
@@ -97,22 +92,19 @@ GraphBuilder::GraphBuilder(const GraphShape& shape, const GraphBuildOptions& opt
     : options_(options), read_(std::move(read)), ef_(options.ef), threads_(options.threads) {
     graph_.shape = shape;
     graph_.degree = options.degree;
+    if (!shape.has_exact_codes()) graph_.packing = options.packing;
 }
 
 GraphBuilder::~GraphBuilder() = default;
 
 GraphBuilder::Memory GraphBuilder::memory(const GraphShape& shape, const GraphBuildOptions& options,
                                           uint64_t count) {
-    const size_t sketch = sketch_format(shape, options).bytes();
+    const size_t sketch = SketchFormat::of(shape, options.packing).bytes;
     const uint64_t block =
         shape.code_bytes() + weight_bytes(shape) + sketch + 4u * growing_degree(options.degree);
-    // For each node: its entry, its packed code, its place, and 4 bytes each for node_of_ and for
+    // For each node: its entry, its place, and 4 bytes each for node_of_ and for
     // the parents and the order in connect_nodes().
-    const uint64_t node =
-        sizeof(VectorEntry) + 3 * sizeof(uint32_t) + sizeof(uint16_t) +
-        (options.packing == vector::codes::Packing::none
-             ? 0
-             : packing::CodePacker::packed_bytes(options.packing, shape.code_bytes()));
+    const uint64_t node = sizeof(VectorEntry) + 3 * sizeof(uint32_t) + sizeof(uint16_t);
     const uint64_t sample =
         uint64_t{scale_sample(shape, count)} * (shape.row_bytes() + 4u * shape.code_dims());
     const uint64_t worker =
@@ -143,8 +135,9 @@ Result<std::unique_ptr<GraphBuilder>> GraphBuilder::create(const GraphShape& sha
     blocks.shape = {static_cast<uint32_t>(kept + entries.size()), growing_degree(options.degree),
                     shape.code_bytes(), weight_bytes(shape)};
     if (!scratch) scratch = storage::ScratchMemory::create_without_file;
-    GRAPE_ASSIGN(blocks.owner, scratch(blocks.shape.bytes() +
-                                       sketch_format(shape, options).bytes() * blocks.shape.count));
+    const size_t sketch_bytes = SketchFormat::of(shape, options.packing).bytes;
+    GRAPE_ASSIGN(blocks.owner, scratch(blocks.shape.bytes() + sketch_bytes * blocks.shape.count +
+                                       vector::codes::kEntryStepBytes));
     blocks.memory = blocks.owner->data();
     out->graph_.sketches = blocks.memory + blocks.shape.bytes();
     out->place_new(std::move(entries));
@@ -226,10 +219,10 @@ Status GraphBuilder::read_vectors() {
 
 // All nodes get new cells, because the data may have drifted. That takes little time.
 Status GraphBuilder::sketch() {
-    if (sketch_format(graph_.shape, options_).bits != 0) {
+    if (const auto format = SketchFormat::of(graph_.shape, graph_.packing); format.bits != 0) {
         const uint32_t count = graph_.blocks.shape.count, cells = Sketcher::cells_for(count);
         GRAPE_ASSIGN(graph_.sketcher,
-                     Sketcher::train(graph_.scale, cells,
+                     Sketcher::train(graph_.scale, format, cells,
                                      graph_.sample_codes(cells * Sketcher::sample_per_cell),
                                      *workers_, *stop_));
         places_.resize(count);
@@ -237,7 +230,9 @@ Status GraphBuilder::sketch() {
             const auto node = static_cast<uint32_t>(item);
             places_[node] = graph_.sketcher->encode(graph_.blocks.code(node), graph_.sketch(node));
         }));
-        graph_.defaults = kFastDefaults;
+    }
+    if (SketchFormat::of(graph_.shape).bits != 0) {
+        if (graph_.packing == vector::codes::Packing::none) graph_.defaults = kFastDefaults;
         // Sketches estimate the distances of queries. With the dot product, these suit the choice
         // of links only if all vectors have about the same length.
         const CodeScale::Parameters& scale = graph_.scale.parameters();
@@ -381,7 +376,7 @@ void GraphBuilder::search_links(uint32_t node, std::span<const uint32_t> entries
 void GraphBuilder::search_sketches(uint32_t node, LinkScratch& scratch) {
     const Blocks& blocks = graph_.blocks;
     MemoryNodes nodes(blocks.memory, blocks.shape, graph_.sketches,
-                      graph_.sketcher->format().bytes());
+                      graph_.sketcher->format().bytes);
     AlignedBytes& code = scratch.beam.code;
     code.resize(blocks.shape.code_bytes);
     std::memcpy(code.data(), blocks.code(node), code.size());
@@ -464,24 +459,6 @@ Status GraphBuilder::trim() {
         read_links(graph_.blocks, node, scratch_[worker]->nodes);
         choose_links(node, worker);
     }));
-    step_ = &GraphBuilder::pack;
-    return {};
-}
-
-Status GraphBuilder::pack() {
-    if (options_.packing != vector::codes::Packing::none) {
-        graph_.packer = std::make_unique<packing::CodePacker>(
-            options_.packing,
-            packing::CodePacker::train(graph_.shape.code_bytes(),
-                                       graph_.sample_codes(packing::CodePacker::sample_max)));
-        const size_t bytes =
-            packing::CodePacker::packed_bytes(options_.packing, graph_.shape.code_bytes());
-        graph_.packed.resize(bytes * linked_);
-        GRAPE_TRY(workers_->run(linked_, *stop_, [&](size_t node, size_t worker) {
-            graph_.packer->pack(graph_.blocks.code(static_cast<uint32_t>(node)),
-                                graph_.packed.data() + bytes * node, scratch_[worker]->beam.floats);
-        }));
-    }
     step_ = &GraphBuilder::connect;
     return {};
 }
@@ -498,7 +475,7 @@ Status GraphBuilder::connect() {
 
 // Can be repeated until the gaps are closed.
 Status GraphBuilder::fill() {
-    if (graph_.sketcher) {
+    if (SketchFormat::of(graph_.shape).bits != 0) {
         std::vector<std::unique_ptr<LinkFiller>> fillers(workers_->count());
         for (auto& filler : fillers) {
             filler = std::make_unique<LinkFiller>(graph_.blocks, graph_.shape.link_measure());

@@ -28,7 +28,7 @@ struct GraphBuildOptions {
     uint32_t in_links = 8;  // wanted incoming links per node
     uint32_t threads = 1;
     uint64_t seed = 1;
-    vector::codes::Packing packing = vector::codes::Packing::none;  // for the codes in the file
+    vector::codes::Packing packing = vector::codes::Packing::none;
     // Quantises the vectors of a new graph. If it is missing, the build trains one.
     std::optional<CodeScale> scale = std::nullopt;
 };
@@ -108,7 +108,6 @@ class GraphBuilder {
     base::Status link_back(uint32_t first, uint32_t end);
     void add_links(std::span<const uint64_t> back_links, size_t worker);
     base::Status trim();
-    base::Status pack();
     base::Status connect();
     base::Status fill();
     uint32_t batch_end() const;

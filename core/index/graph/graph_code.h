@@ -123,7 +123,7 @@ class CodeScale {
 
 // The standard deviation that rounding gives to a sum of squared differences of two codes.
 inline double rounding_deviation(double squares, double dims) {
-    return std::sqrt(squares * 4 / 6 + dims / 6);
+    return std::sqrt(static_cast<float>(squares * 4 + dims) * (1.0F / 6));
 }
 
 // The Euclidean length of a stored vector.

@@ -6,13 +6,12 @@
 #include <tuple>
 
 #include "core/base/bytes.h"
-#include "core/index/packing/code_packer.h"
 
 namespace grape::index::graph {
 namespace {
 
 constexpr uint32_t kMagic = 0x31524747;  // "GGR1"
-constexpr uint32_t kVersion = 9;
+constexpr uint32_t kVersion = 10;
 constexpr uint32_t kStoredEntryPointsMax = 16384;
 constexpr uint32_t kDegreeMaxStored = 64;
 
@@ -20,21 +19,13 @@ constexpr uint64_t align_up(uint64_t value, uint64_t step = kGraphAlignment) {
     return (value + step - 1) / step * step;
 }
 
-bool has_sane_sketches(const GraphHeader& header) {
-    const auto [dims, bits] = header.sketches;
-    if (bits == 0) return dims == 0 && header.cells == 0;
-    return bits <= 2 && dims != 0 && dims <= std::min(header.dim, SketchFormat::dims_max) &&
-           header.packing == 0 && header.cells != 0 && header.cells <= Sketcher::cells_max;
-}
-
 // The fields that follow the magic number and the version, in their order. Each has 32 bits.
 template <typename Header>
 auto stored_fields(Header& header) {
     return std::tie(header.vector, header.datatype, header.distance, header.dim, header.code_bytes,
                     header.degree, header.count, header.entry_points, header.step, header.norm_max,
-                    header.query_norm, header.packing, header.sketches.bits, header.sketches.dims,
-                    header.cells, header.defaults.ef, header.defaults.slack, header.zero_nodes,
-                    header.copies, header.has_floats);
+                    header.query_norm, header.packing, header.cells, header.defaults.ef,
+                    header.defaults.slack, header.zero_nodes, header.copies, header.has_floats);
 }
 
 }  // namespace
@@ -92,30 +83,30 @@ RecallCurve RecallCurve::decode(std::string_view bytes) {
 bool GraphHeader::has_shape(const GraphShape& shape) const {
     return vector == shape.vector && datatype == static_cast<uint32_t>(shape.datatype) &&
            distance == static_cast<uint32_t>(shape.distance) && dim == shape.dim &&
-           code_bytes == shape.code_bytes() && (!shape.has_bits() || (has_floats | packing) == 0) &&
-           (sketches.bits == 0 || shape.measure() == vector::codes::CodeMeasure::squares);
+           code_bytes == shape.code_bytes() && (!shape.has_bits() || has_floats == 0) &&
+           (cells == 0 ? packing == 0 : SketchFormat::of(shape, code_packing()).bits != 0);
 }
 
 bool GraphHeader::is_sane() const {
-    return count > uint64_t{zero_nodes} + copies && has_floats <= 1 &&
-           (has_floats == 0 || packing == 0) && count < kNoNode && entry_points > 0 &&
-           entry_points <= kStoredEntryPointsMax && degree > 0 && degree <= kDegreeMaxStored &&
-           degree % kDegreeStep == 0 &&
-           (packing == 0 || (packing <= UINT8_MAX && has_bits(code_packing()))) &&
-           has_sane_sketches(*this) && defaults.ef > 0 && defaults.ef <= SearchDefaults::ef_max &&
-           std::isfinite(defaults.slack) && defaults.slack >= 0;
+    return count > uint64_t{zero_nodes} + copies && has_floats <= 1 && count < kNoNode &&
+           entry_points > 0 && entry_points <= kStoredEntryPointsMax && degree > 0 &&
+           degree <= kDegreeMaxStored && degree % kDegreeStep == 0 &&
+           (packing == 0 || (packing <= UINT8_MAX && bits_of_two(code_packing()) != 0)) &&
+           cells <= Sketcher::cells_max && defaults.ef > 0 &&
+           defaults.ef <= SearchDefaults::ef_max && std::isfinite(defaults.slack) &&
+           defaults.slack >= 0;
 }
 
 GraphLayout::GraphLayout(const GraphHeader& header, const GraphShape& shape) {
     const uint64_t count = header.count;
     const vector::codes::Packing packing = header.code_packing();
-    block = {header.linked_nodes(), header.degree,
-             packing::CodePacker::packed_bytes(packing, shape.code_bytes())};
+    const bool is_packed = packing != vector::codes::Packing::none;
+    block = {header.linked_nodes(), header.degree, is_packed ? 0 : shape.code_bytes()};
+    if (header.cells != 0) sketch = SketchFormat::of(shape, packing);
     centres = kGraphHeaderBytes;
     entry_points = centres + uint64_t{4} * shape.code_dims();
     entry_ends = entry_points + uint64_t{4} * header.entry_points;
-    packer = entry_ends + uint64_t{4} * header.cells;
-    rows = align_up(packer + packing::CodePacker::parameter_bytes(packing, shape.code_bytes()));
+    rows = align_up(entry_ends + uint64_t{4} * header.cells);
     versions = align_up(rows + 4 * count);
     sorted = versions + 8 * count;
     originals = sorted + 4 * count;
@@ -123,12 +114,9 @@ GraphLayout::GraphLayout(const GraphHeader& header, const GraphShape& shape) {
     sketches = cells;
     if (header.cells != 0)
         sketches = align_up(cells + uint64_t{shape.code_bytes()} * header.cells, kSketchPageBytes);
-    blocks = align_up(sketches + uint64_t{header.sketches.bytes()} * block.count);
-    end = codes = blocks + uint64_t{block.stride()} * block.count;
-    if (packing != vector::codes::Packing::none) {
-        codes = align_up(codes);
-        end = codes + uint64_t{shape.code_bytes()} * block.count;
-    }
+    blocks = align_up(sketches + uint64_t{sketch.bytes} * block.count);
+    codes = blocks + uint64_t{block.stride()} * block.count;
+    end = codes + (is_packed ? uint64_t{shape.code_bytes()} * block.count : 0);
 }
 
 std::string encode_header(const GraphHeader& header) {

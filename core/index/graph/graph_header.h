@@ -41,7 +41,7 @@ struct RecallCurve {
         }
     };
     std::vector<Step> steps;  // by ascending `ef`; empty if the graph was not measured
-    // Whether searches must not use packed codes.
+    // Whether searches must compare the codes, although the graph has a packing.
     bool needs_full_codes = false;
 
     // Returns the first step that reaches `target`, or null if only a scan does. 0 stands for the
@@ -59,8 +59,7 @@ struct GraphHeader {
     uint32_t code_bytes = 0, degree = 0, count = 0, entry_points = 0;
     float step = 0, norm_max = 0, query_norm = 0;
     uint32_t packing = 0;
-    SketchFormat sketches;
-    uint32_t cells = 0;
+    uint32_t cells = 0;  // 0: there are no sketches
     SearchDefaults defaults;
     uint32_t zero_nodes = 0, copies = 0;  // included in `count`
     uint32_t has_floats = 0;
@@ -77,8 +76,9 @@ struct GraphHeader {
 // Offsets of the parts, in bytes from the start of the section.
 struct GraphLayout {
     BlockShape block;
-    uint64_t centres, entry_points, entry_ends, packer, rows, versions, sorted, originals, cells,
-        sketches, blocks, codes, end;
+    SketchFormat sketch;
+    uint64_t centres, entry_points, entry_ends, rows, versions, sorted, originals, cells, sketches,
+        blocks, codes, end;
     GraphLayout(const GraphHeader& header, const GraphShape& shape);
 };
 

@@ -1,11 +1,13 @@
 // CachedNodes and ColdNodes: read the nodes of a GraphSegment for beam_search() and SketchSearch.
 // CachedNodes reads a mapped file and verifies its checksums at first use; ColdNodes reads each
 // block from the file. MemoryNodes in beam_search.h reads memory that is already verified.
+// SketchedNodes lets beam_search() compare the sketches of other nodes instead of their codes.
 // Not thread-safe: each object belongs to one search.
 #pragma once
 
 #include <array>
 #include <cstring>
+#include <numeric>
 
 #include "core/index/graph/beam_search.h"
 #include "core/index/graph/graph_segment.h"
@@ -26,14 +28,16 @@ class CachedNodes : public MemoryNodes {
         return check(segment_.blocks(), {nodes, size}) && MemoryNodes::codes(nodes, size, out);
     }
     bool block(uint32_t node, const uint8_t** out) { return codes(&node, 1, out); }
-    bool sketches(std::span<const uint32_t> nodes, const uint8_t** out) {
+    bool sketches(std::span<const uint32_t> nodes, ScatteredEntries* out) {
         return check(segment_.sketches(), nodes) && MemoryNodes::sketches(nodes, out);
     }
     const base::Status& status() const { return status_; }
 
   private:
     bool check(const NodeArray& array, std::span<const uint32_t> nodes) {
-        if (array.all_checked()) return true;
+        return array.all_checked() || check_each(array, nodes);
+    }
+    [[gnu::noinline]] bool check_each(const NodeArray& array, std::span<const uint32_t> nodes) {
         for (const uint32_t node : nodes) {
             if (array.is_checked(node)) continue;
             status_ = array.check(node);
@@ -47,16 +51,15 @@ class CachedNodes : public MemoryNodes {
 };
 
 // Reads one block at a time and copies codes to aligned memory, which the distance kernels require.
-// With `unpacked`, it reads codes that are not packed, even if those in the blocks are. A disk
-// serves many reads at once, so it gets the requests of a search.
+// A disk serves many reads at once, so it gets the requests of a search.
 class ColdNodes {
   public:
-    ColdNodes(const GraphSegment& segment, bool unpacked)
+    explicit ColdNodes(const GraphSegment& segment)
         : segment_(segment),
-          codes_(unpacked ? segment.codes() : segment.blocks()),
-          code_bytes_(unpacked ? segment.shape().code_bytes() : segment.block_shape().code_bytes),
-          page_shift_(std::countr_zero(kSketchPageBytes) -
-                      std::countr_zero(segment.sketches().stride() | kSketchPageBytes)) {}
+          codes_(segment.codes()),
+          code_bytes_(segment.shape().code_bytes()),
+          page_shift_(std::bit_width(kSketchPageBytes / 2 /
+                                     std::max<size_t>(segment.sketches().stride(), 1))) {}
 
     const BlockShape& shape() const { return segment_.block_shape(); }
     bool links(uint32_t node, const uint8_t** out) {
@@ -65,13 +68,11 @@ class ColdNodes {
         return true;
     }
     bool codes(const uint32_t* nodes, size_t size, const uint8_t** out) {
-        // Each code is aligned, and kernels may read up to 63 bytes after the last one.
-        const size_t apart = vector::codes::line_up(code_bytes_);
-        buffer_.resize(size * apart + vector::codes::kCodeLineBytes);
+        buffer_.resize(size * code_bytes_);
         for (const uint32_t node : std::span(nodes, size > 1 && waits_for_disk() ? size : 0))
             codes_.announce(node, 1);
         uint8_t* at = buffer_.data();
-        for (size_t i = 0; i < size; ++i, at += apart) {
+        for (size_t i = 0; i < size; ++i, at += code_bytes_) {
             if (!read(codes_, nodes[i], 1, view_)) return false;
             std::memcpy(at, view_.bytes().data(), code_bytes_);
             out[i] = at;
@@ -86,20 +87,26 @@ class ColdNodes {
         *out = buffer_.data();
         return true;
     }
-    bool sketches(std::span<const uint32_t> nodes, const uint8_t** out) {
+    // Copies them next to each other.
+    bool sketches(std::span<const uint32_t> nodes, ScatteredEntries* out) {
+        static constexpr auto kPlaces = [] {
+            std::array<uint32_t, SketchQuery::at_once> places{};
+            std::iota(places.begin(), places.end(), 0U);
+            return places;
+        }();
+        GRAPE_DCHECK(nodes.size() <= kPlaces.size());
         const size_t bytes = segment_.sketches().stride();
-        replaced_.clear();
-        for (const uint32_t node : nodes) {
+        sketches_.resize(kPlaces.size() * bytes + vector::codes::kEntryStepBytes);
+        for (uint8_t* to = sketches_.data(); const uint32_t node : nodes) {
             const uint32_t first = node >> page_shift_ << page_shift_;
             Page& page = pages_[(node >> page_shift_) % pages_.size()];
             if (page.first != first) {
-                if (page.first != kNoNode) replaced_.push_back(std::move(page.view));
                 if (!read(segment_.sketches(), first, page_size(first), page.view)) return false;
                 page.first = first;
             }
-            *out = page.view.bytes().data() + bytes * (node - first);
-            base::system::prefetch(*out++);
+            to = std::copy_n(page.view.bytes().data() + bytes * (node - first), bytes, to);
         }
+        *out = {sketches_.data(), bytes, kPlaces.data(), static_cast<uint32_t>(nodes.size())};
         return true;
     }
     void request_block(uint32_t node) const {
@@ -113,7 +120,7 @@ class ColdNodes {
                 segment_.sketches().announce(first, page_size(first));
         }
     }
-    vector::codes::ScatteredEntries plan_sketches(std::span<const uint32_t> nodes) {
+    ScatteredEntries plan_sketches(std::span<const uint32_t> nodes) {
         request_sketches(nodes);
         return {};
     }
@@ -143,10 +150,51 @@ class ColdNodes {
     const size_t code_bytes_;
     const int page_shift_;
     storage::BlobView view_;
-    AlignedBytes buffer_;
+    AlignedBytes buffer_, sketches_;
     std::array<Page, 256> pages_;
-    std::vector<storage::BlobView> replaced_;  // by the last call of sketches()
     base::Status status_;
+};
+
+// Estimates for near nodes may be negative, so they all get the distance of the nearest centre
+// more.
+template <typename Nodes>
+class SketchedNodes : public Nodes {
+  public:
+    SketchedNodes(const GraphSegment& segment, SketchQuery& query)
+        : Nodes(segment), query_(query) {}
+
+    bool measure(std::span<const uint32_t> nodes, uint32_t* distances) {
+        Nodes::request_sketches(nodes);
+        for (ScatteredEntries part; !nodes.empty(); nodes = nodes.subspan(part.count)) {
+            if (!Nodes::sketches(nodes.first(std::min<size_t>(nodes.size(), SketchQuery::at_once)),
+                                 &part))
+                return false;
+            query_.estimate(part, 0);
+            for (size_t i = 0; i < part.count; ++i) {
+                *distances++ = static_cast<uint32_t>(
+                    Frontier::limited(query_.estimate_of(i) + query_.nearest_centre()));
+            }
+        }
+        return true;
+    }
+    // Finds how much the distances from measure() rarely exceed the true ones, for nodes like the
+    // first of the pool: about one in a thousand does.
+    bool find_reach(const CandidatePool& pool, double* reach) {
+        constexpr size_t kSamples = 16;
+        constexpr double kDeviations = 3;
+        const size_t count = std::min(pool.answers(), kSamples);
+        *reach = query_.nearest_centre();
+        for (size_t i = 0; i < count; ++i) {
+            const uint32_t node = pool.node_at(i);
+            ScatteredEntries sketch;
+            if (!Nodes::sketches({&node, 1}, &sketch)) return false;
+            *reach += kDeviations * query_.deviation_of(sketch[0]) / static_cast<double>(count);
+        }
+        return true;
+    }
+
+  private:
+    SketchQuery& query_;
 };
 
 }  // namespace grape::index::graph

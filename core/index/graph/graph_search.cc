@@ -22,6 +22,7 @@ struct SearchScratch {
     std::vector<GraphCandidate> candidates;
     std::vector<uint32_t> distances;  // one for each candidate
     std::vector<float> keys;          // of the candidates that have exact scores
+    double reach = 0;                 // see SketchedNodes::find_reach()
 
     size_t heap_bytes() const {
         return beam.heap_bytes() + candidates.capacity() * sizeof(GraphCandidate) +
@@ -110,8 +111,8 @@ struct MayAnswer {
 };
 
 // With query.rows, no node is expanded.
-bool uses_sketches(const GraphSegment& segment, const GraphQuery& query) {
-    return segment.has_sketches() && query.rows == nullptr;
+bool is_fast_search(const GraphSegment& segment, const GraphQuery& query) {
+    return segment.is_fast() && query.rows == nullptr;
 }
 
 // The slack belongs to the smallest default `ef`. It is proportional to `ef`, so that a larger `ef`
@@ -132,14 +133,19 @@ Status search_nodes(const GraphSegment& segment, const GraphQuery& query, const 
                     Nodes& nodes, BeamScratch& scratch, GraphReply* reply) {
     bool done = false;
     const auto find = [&](auto may_answer) {
-        if (!uses_sketches(segment, query)) {
-            return beam_search(nodes, beam, segment.entrances().nodes, scratch, may_answer,
-                               &reply->visits, query.visits_max);
+        if constexpr (!requires { nodes.measure({}, nullptr); }) {
+            if (is_fast_search(segment, query)) {
+                const StoppingRule rule = stopping_rule(segment, query, scratch.pool.capacity());
+                return SketchSearch(nodes, beam, rule, scratch, may_answer)
+                    .run(segment.sketcher(), segment.entrances(), &reply->visits, query.visits_max);
+            }
         }
-        SketchSearch search(nodes, beam, stopping_rule(segment, query, scratch.pool.capacity()),
-                            scratch, may_answer);
-        return search.run(segment.sketcher(), segment.entrances(), &reply->visits,
-                          query.visits_max);
+        const std::span<const uint32_t> entries =
+            segment.has_sketches()
+                ? scratch.sketches.entry_points(segment.entrances(), {.cells = 6, .nodes = 128})
+                : segment.entrances().nodes;
+        return beam_search(nodes, beam, entries, scratch, may_answer, &reply->visits,
+                           query.visits_max);
     };
     if (query.test == nullptr && (query.deleted == nullptr || query.deleted->empty())) {
         done = find([&segment](uint32_t node) {
@@ -191,20 +197,30 @@ Status find_in(const GraphSegment& segment, const GraphQuery& query, const BeamQ
     return compare_rows(segment, query, beam, nodes, scratch, reply);
 }
 
-// Returns what packed the codes that the search compares, or null.
-const packing::CodePacker* packer_of(const GraphSegment& segment, const packing::CodeUse& use) {
-    return use.ignore_packing || segment.recall().needs_full_codes ? nullptr : segment.packer();
+// Whether the search compares only sketches.
+bool is_packed(const GraphSegment& segment, const packing::CodeUse& use) {
+    return segment.is_packed() && !use.ignore_packing && !segment.recall().needs_full_codes;
+}
+
+template <typename Nodes>
+Status find_with(const GraphSegment& segment, const GraphQuery& query, const BeamQuery& beam,
+                 SearchScratch& scratch, GraphReply* reply) {
+    if (!is_packed(segment, query.codes)) {
+        Nodes nodes(segment);
+        return find_in(segment, query, beam, nodes, scratch.beam, reply);
+    }
+    SketchedNodes<Nodes> nodes(segment, scratch.beam.sketches);
+    GRAPE_TRY(find_in(segment, query, beam, nodes, scratch.beam, reply));
+    return nodes.find_reach(scratch.beam.pool, &scratch.reach) ? Status() : nodes.status();
 }
 
 Status find_candidates(const GraphSegment& segment, const GraphQuery& query, const BeamQuery& beam,
-                       BeamScratch& scratch, GraphReply* reply) {
-    const bool ignores = segment.is_packed() && packer_of(segment, query.codes) == nullptr;
-    if (!segment.is_in_memory() || ignores) {
-        ColdNodes nodes(segment, ignores);
-        return find_in(segment, query, beam, nodes, scratch, reply);
-    }
-    CachedNodes nodes(segment);
-    return find_in(segment, query, beam, nodes, scratch, reply);
+                       SearchScratch& scratch, GraphReply* reply) {
+    if (segment.is_packed()) scratch.beam.sketches.start(segment.sketcher(), beam.code);
+    // The codes of a packed graph are not mapped.
+    return segment.is_in_memory() && segment.is_packed() == is_packed(segment, query.codes)
+               ? find_with<CachedNodes>(segment, query, beam, scratch, reply)
+               : find_with<ColdNodes>(segment, query, beam, scratch, reply);
 }
 
 Status offer(const GraphQuery& query, Candidate candidate, GraphReply* reply) {
@@ -288,18 +304,12 @@ Status score_candidates(const GraphSegment& segment, const GraphQuery& query, co
     return {};
 }
 
-// Quantises the query, and packs its code if those of the nodes are packed.
 BeamQuery prepare_query(const GraphSegment& segment, const GraphQuery& query, BeamScratch& scratch,
                         CodeScale::QueryFacts* facts) {
     const GraphShape& shape = segment.shape();
     scratch.code.resize(shape.code_bytes());
     uint8_t* const code = scratch.code.data();
     *facts = segment.scale().encode_query(query.query, code, scratch.floats);
-    if (const packing::CodePacker* packer = packer_of(segment, query.codes)) {
-        scratch.prepared.resize(packer->query_bytes());
-        packer->pack_query(code, scratch.prepared.data(), scratch.floats);
-        return {scratch.prepared.data(), segment.block_shape().code_bytes, packer->kernel()};
-    }
     return {code, shape.code_bytes(), vector::codes::code_distances(shape.measure())};
 }
 
@@ -345,7 +355,7 @@ uint64_t effort_for_code(const GraphSegment& segment, const GraphQuery& query,
     return 1 + uint64_t{kFactorMax} * clipped / shape.dim;
 }
 
-// Packed codes estimate squared distances. With other measures, exact keys only give the order.
+// Sketches estimate squared distances. With other measures, exact keys only give the order.
 double hidden_share(const GraphSegment& segment, const GraphQuery& query,
                     const CodeScale::QueryFacts& facts, const SearchScratch& scratch) {
     const bool has_squares = segment.shape().measure() == vector::codes::CodeMeasure::squares;
@@ -373,21 +383,21 @@ Status search_with(const GraphSegment& segment, const GraphQuery& query, SearchS
     scratch.beam.pool.reset(kept);
     scratch.beam.visited.reset(segment.linked_nodes());
     for (const uint32_t node : query.avoided) scratch.beam.visited.visit(node);
-    GRAPE_TRY(find_candidates(segment, query, beam, scratch.beam, reply));
-    reply->full = scratch.beam.pool.answers() == kept || uses_sketches(segment, query);
+    GRAPE_TRY(find_candidates(segment, query, beam, scratch, reply));
+    reply->full = scratch.beam.pool.answers() == kept || is_fast_search(segment, query);
     reply->sight = sight_of(segment, scratch.beam.pool);
-    const packing::CodePacker* const packer = packer_of(segment, query.codes);
+    const bool has_estimates = is_packed(segment, query.codes);
     const auto reach = [&](float key) {
         const double distance = segment.scale().reach(key, facts);
-        if (packer == nullptr) return distance;
-        // Packed codes estimate squared distances, even if the codes measure differences.
+        if (!has_estimates) return distance;
+        // Sketches estimate squared distances, even if the codes measure differences.
         return segment.shape().measure() == vector::codes::CodeMeasure::squares
-                   ? packer->reach(distance, beam.code)
+                   ? distance + scratch.reach
                    : std::numeric_limits<double>::infinity();
     };
     GRAPE_TRY(score_candidates(segment, query, reach, scratch, reply));
     // Without all exact scores, the last candidate was beyond the reach of the results.
-    const bool may_hide = packer != nullptr && query.missed_max < 1 && reply->full &&
+    const bool may_hide = has_estimates && query.missed_max < 1 && reply->full &&
                           reply->scored == scratch.candidates.size();
     if (may_hide && reply->sight == GraphReply::Sight::clear &&
         hidden_share(segment, query, facts, scratch) > query.missed_max) {
@@ -400,10 +410,14 @@ Status search_with(const GraphSegment& segment, const GraphQuery& query, SearchS
 
 uint64_t candidates_kept(const GraphSegment& segment, uint64_t k, uint32_t ef,
                          const packing::CodeUse& use, uint32_t default_ef) {
-    const packing::CodePacker* const packer = packer_of(segment, use);
-    const double oversampling = use.oversampling != 0 ? use.oversampling
-                                : packer == nullptr   ? 1
-                                                      : packer->oversampling();
+    // By bits_of_two(). With these, searches found 94 to 99 % of the nearest neighbours in four
+    // data sets, and fewer with half a bit. Searches for few neighbours keep more candidates
+    // anyway.
+    constexpr double kOversampling[] = {1, 10, 5, 4, 3, 0, 0, 0, 1.5};
+    const double oversampling =
+        use.oversampling != 0
+            ? use.oversampling
+            : kOversampling[is_packed(segment, use) ? bits_of_two(segment.packing()) : 0];
     const double wanted = std::ceil(static_cast<double>(k) * oversampling);
     const auto most = static_cast<double>(segment.count());
     // The default was tuned for ten results. More results need a margin, too.

@@ -20,6 +20,7 @@
 
 #include "core/base/mutex.h"
 #include "core/index/graph/graph_segment.h"
+#include "core/index/packing/code_use.h"
 #include "core/index/row_test.h"
 #include "core/index/stop_token.h"
 #include "core/index/top_k.h"
@@ -50,7 +51,7 @@ struct GraphQuery {
     // If set, the codes of these rows are compared instead of searching the graph. The rows must be
     // in ascending order; those without a node are skipped.
     const std::vector<uint32_t>* rows = nullptr;
-    double missed_max = 1;  // the share of the results that packed codes may hide
+    double missed_max = 1;  // the share of the results that a packing may hide
     ExactKeys exact_keys;
     TopK* top = nullptr;  // may already hold results, which reduce the number of exact scores
     StopToken stop = {};
@@ -70,7 +71,7 @@ struct GraphReply {
         // fill the pool, which leaves the search few ways to a nearer group.
         crowded,
         // The codes could not tell the last candidate from the tenth, so nodes that were left out
-        // may be as near as the results. Or packed codes are likely to hide more than `missed_max`.
+        // may be as near as the results. Or a packing is likely to hide more than `missed_max`.
         blurred,
         blind,  // they could not even tell them from the query, so links cannot guide a search
     };

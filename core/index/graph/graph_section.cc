@@ -21,7 +21,6 @@ Status append_small(storage::BlobWriter& out, const BuiltGraph& graph,
     GRAPE_TRY(
         append_column(out, graph.entrances.nodes, [&](uint32_t node) { return new_of[node]; }));
     GRAPE_TRY(append_column(out, graph.entrances.ends));
-    if (graph.packer != nullptr) GRAPE_TRY(out.append(graph.packer->parameters()));
     return out.align(kGraphAlignment);
 }
 
@@ -54,7 +53,7 @@ Status append_sketches(storage::BlobWriter& out, const BuiltGraph& graph,
     GRAPE_TRY(out.append(graph.sketcher->centres()));
     GRAPE_TRY(out.append(std::vector<uint8_t>((start - out.written()) % kSketchPageBytes)));
     for (const uint32_t node : nodes)
-        GRAPE_TRY(out.append({graph.sketch(node), graph.sketcher->format().bytes()}));
+        GRAPE_TRY(out.append({graph.sketch(node), graph.sketcher->format().bytes}));
     return out.align(kGraphAlignment);
 }
 
@@ -62,10 +61,7 @@ Status append_blocks(storage::BlobWriter& out, const BuiltGraph& graph, const Bl
                      std::span<const uint32_t> nodes, const std::vector<uint32_t>& new_of) {
     std::vector<uint8_t> block(shape.stride());
     for (const uint32_t node : nodes) {
-        const uint8_t* const code = graph.packer == nullptr
-                                        ? graph.blocks.code(node)
-                                        : graph.packed.data() + shape.code_bytes * node;
-        std::memcpy(block.data(), code, shape.code_bytes);
+        std::memcpy(block.data(), graph.blocks.code(node), shape.code_bytes);
         for (uint32_t i = 0; i < shape.degree; ++i) {
             const uint32_t link = link_at(graph.blocks.links(node), i);
             set_link(&block[shape.links_at()], i, link == kNoNode ? link : new_of[link]);
@@ -75,12 +71,10 @@ Status append_blocks(storage::BlobWriter& out, const BuiltGraph& graph, const Bl
     return {};
 }
 
-// The blocks contain packed codes. The next graph and searches that ignore quantisation need the
-// codes themselves.
+// With a packing, only the next graph and searches that ignore it need the codes.
 Status append_codes(storage::BlobWriter& out, const BuiltGraph& graph,
                     std::span<const uint32_t> nodes) {
-    if (graph.packer == nullptr) return {};
-    GRAPE_TRY(out.align(kGraphAlignment));
+    if (graph.packing == vector::codes::Packing::none) return {};
     for (const uint32_t node : nodes)
         GRAPE_TRY(out.append({graph.blocks.code(node), graph.blocks.shape.code_bytes}));
     return {};
@@ -130,12 +124,9 @@ Result<SectionLocation> write_graph_section(storage::BlobWriter& out, const Buil
     header.step = scale.step;
     header.norm_max = scale.norm_max;
     header.query_norm = scale.query_norm;
-    header.packing = static_cast<uint32_t>(graph.packing());
+    header.packing = static_cast<uint32_t>(graph.packing);
     header.defaults = graph.defaults;
-    if (graph.sketcher) {
-        header.sketches = graph.sketcher->format();
-        header.cells = graph.sketcher->cells();
-    }
+    if (graph.sketcher) header.cells = graph.sketcher->cells();
     GRAPE_TRY(out.align(kGraphAlignment));
     SectionLocation location;
     location.offset = out.written();

@@ -71,7 +71,7 @@ Result<std::shared_ptr<GraphSegment>> GraphSegment::open(std::shared_ptr<storage
     segment->versions_at_ = location.offset + layout.versions;
     segment->sorted_at_ = location.offset + layout.sorted;
     GRAPE_TRY(segment->read_small(location.offset, header));
-    GRAPE_TRY(segment->read_packer(location.offset + layout.packer, header));
+    segment->packing_ = header.code_packing();
     GRAPE_TRY(segment->read_originals(location.offset + layout.originals, header.copies));
     segment->defaults_ = header.defaults;
     GRAPE_TRY(segment->read_cells(location.offset, header));
@@ -126,16 +126,7 @@ uint32_t GraphSegment::original_of(uint32_t node) const {
 std::string_view GraphSegment::codes_name() const {
     if (shape_.has_bits()) return "bits";
     if (shape_.has_floats) return "floats";
-    return packer_ == nullptr || recall_.needs_full_codes ? "bytes" : "quantized";
-}
-
-Status GraphSegment::read_packer(uint64_t offset, const GraphHeader& header) {
-    packing_ = header.code_packing();
-    if (!vector::codes::has_bits(packing_)) return {};
-    GRAPE_ASSIGN(const storage::BlobView view, read(offset, shape_.code_bytes()));
-    packer_ = std::make_unique<packing::CodePacker>(
-        packing_, std::vector<uint8_t>(view.bytes().begin(), view.bytes().end()));
-    return {};
+    return !is_packed() || recall_.needs_full_codes ? "bytes" : "quantized";
 }
 
 Status GraphSegment::read_cells(uint64_t offset, const GraphHeader& header) {
@@ -149,7 +140,7 @@ Status GraphSegment::read_cells(uint64_t offset, const GraphHeader& header) {
                  read(offset + layout.cells, uint64_t{shape_.code_bytes()} * header.cells));
     if (std::ranges::max(view.bytes()) > vector::codes::kCodeMax)
         return malformed("a centre is too large");
-    sketcher_.emplace(scale_, header.sketches, AlignedBytes(view.bytes()));
+    sketcher_.emplace(scale_, layout.sketch, AlignedBytes(view.bytes()));
     return {};
 }
 
@@ -157,7 +148,7 @@ Status GraphSegment::place_nodes(uint64_t offset, const GraphHeader& header) {
     const GraphLayout layout(header, shape_);
     const uint32_t linked = linked_nodes();
     GRAPE_TRY(blocks_.place(offset + layout.blocks, block_shape_.stride(), linked));
-    GRAPE_TRY(sketches_.place(offset + layout.sketches, header.sketches.bytes(), linked));
+    GRAPE_TRY(sketches_.place(offset + layout.sketches, layout.sketch.bytes, linked));
     if (is_packed())
         GRAPE_TRY(codes_.place(offset + layout.codes, shape_.code_bytes(), linked, false));
     if (blob_->placement() == storage::Placement::cold) return {};
@@ -311,7 +302,6 @@ Status GraphSegment::verify() const {
 size_t GraphSegment::heap_bytes() const {
     return sizeof(*this) + (entrances_.nodes.size() + originals_.size()) * sizeof(uint32_t) +
            scale_.parameters().centres.size() * sizeof(float) +
-           (packer_ == nullptr ? 0 : packer_->heap_bytes()) +
            (sketcher_ ? sketcher_->centres().size() : 0) + is_original_.size() / 8 +
            blocks_.heap_bytes() + sketches_.heap_bytes();
 }

@@ -5,8 +5,7 @@
 //   rows u32 x n, by node | versions u64 x n | nodes u32 x n, in the order of their rows |
 //   originals u32 x copies | centres of cells | sketches (sketcher.h) | blocks (graph_blocks.h)
 //
-// If the codes in the blocks are packed (code_packer.h), the parameters of the packer follow the
-// entry points, and the codes themselves follow the blocks.
+// With a packing (core/vector/codes/packing.h), the blocks have only links, and the codes follow.
 //
 // The first nodes are linked: they have codes and links. Copies follow, whose vectors equal that of
 // a linked node, their original. A search finds them with it. The last nodes are zero nodes, which
@@ -67,10 +66,10 @@ class GraphSegment {
     const GraphShape& shape() const { return shape_; }
     const BlockShape& block_shape() const { return block_shape_; }
     const CodeScale& scale() const { return scale_; }
-    // What packed the codes in the blocks; null if they are not packed.
-    const packing::CodePacker* packer() const { return packer_.get(); }
     const SearchDefaults& defaults() const { return defaults_; }
     bool has_sketches() const { return sketcher_.has_value(); }
+    // Whether searches take SketchSearch, which needs both sketches and codes.
+    bool is_fast() const { return has_sketches() && !is_packed(); }
     const Sketcher& sketcher() const { return *sketcher_; }
     vector::codes::Packing packing() const { return packing_; }
     bool is_packed() const { return packing_ != vector::codes::Packing::none; }
@@ -90,7 +89,7 @@ class GraphSegment {
     // Read the rows or entries of consecutive nodes, starting with node `first`.
     base::Status rows(uint32_t first, std::span<uint32_t> rows) const;
     base::Status entries(uint32_t first, std::span<VectorEntry> entries) const;
-    // Of the linked nodes. Each record of codes() starts with a code that is not packed.
+    // Of the linked nodes. Each record of codes() starts with a code.
     const NodeArray& blocks() const { return blocks_; }
     const NodeArray& codes() const { return is_packed() ? codes_ : blocks_; }
     const NodeArray& sketches() const { return sketches_; }
@@ -119,7 +118,6 @@ class GraphSegment {
     base::Result<storage::BlobView> read(uint64_t offset, uint64_t size) const;
     base::Status read_numbers(uint64_t offset, std::span<uint32_t> out) const;
     base::Status read_small(uint64_t offset, const GraphHeader& header);
-    base::Status read_packer(uint64_t offset, const GraphHeader& header);
     base::Status read_originals(uint64_t offset, uint32_t copies);
     base::Status read_cells(uint64_t offset, const GraphHeader& header);
     base::Status place_nodes(uint64_t offset, const GraphHeader& header);
@@ -137,7 +135,6 @@ class GraphSegment {
     std::vector<bool> is_original_;    // by linked node; empty without copies
     RecallCurve recall_;
     vector::codes::Packing packing_ = {};
-    std::unique_ptr<const packing::CodePacker> packer_;
     std::optional<Sketcher> sketcher_;
     SearchDefaults defaults_;
     uint64_t rows_at_ = 0, versions_at_ = 0, sorted_at_ = 0;

@@ -54,6 +54,9 @@ class SearchLimits {
     template <typename Nodes>
     bool examine_results(Nodes& nodes, const BeamQuery& query, AlignedBytes& copy,
                          bool* is_outside) const;
+    // The part of the usual entry points that walks consider. Searches with a low `ef` prefer
+    // speed.
+    size_t eighths_of_walks() const { return std::min<size_t>(rule_.ef / 5, 8); }
     // Keeps the entry points from which a walk may lead to a nearer cluster, nearest first. Each
     // has its estimate in the upper half.
     void keep_promising(std::vector<uint64_t>& starts) const;

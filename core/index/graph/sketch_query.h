@@ -6,16 +6,19 @@
 #pragma once
 
 #include <array>
+#include <cmath>
 
 #include "core/index/graph/frontier.h"
 #include "core/index/graph/sketcher.h"
 
 namespace grape::index::graph {
 
+using vector::codes::ScatteredEntries;
+
 class SketchQuery {
   public:
-    // The kernel takes as long for fewer.
-    static constexpr uint32_t at_once = 32;
+    // With one bit, the kernel takes as long for fewer.
+    static constexpr uint32_t at_once = Frontier::batch_size;
 
     void start(const Sketcher& sketcher, const uint8_t* code);
     // Returns the entry points of the nearest cells, including those of earlier calls. The result
@@ -25,13 +28,13 @@ class SketchQuery {
     };
     std::span<const uint32_t> entry_points(const Entrances& all, Least least);
 
-    // The caller puts up to `at_once` sketches here.
-    const uint8_t** sketches() { return batch_.entries; }
-    // Estimates the first `count`. Returns a bit for each estimate that is not above the bound.
-    // Meanwhile, it prefetches the `next` ones.
-    uint32_t estimate(size_t count, float bound, const vector::codes::ScatteredEntries& next = {});
+    // Estimates up to `at_once` sketches. Returns a bit for each estimate that is not above the
+    // bound. Meanwhile, it prefetches the `next` ones.
+    uint32_t estimate(const ScatteredEntries& sketches, float bound,
+                      const ScatteredEntries& next = {});
     // A damaged file can make it any number, or NaN.
     float estimate_of(size_t index) const { return estimates_[index]; }
+    const float* estimates() const { return estimates_.data(); }
     // Has that estimate in its upper half.
     uint64_t ranked(size_t index, uint32_t node) const {
         return static_cast<uint64_t>(Frontier::limited(estimates_[index])) << 32 | node;
@@ -39,26 +42,38 @@ class SketchQuery {
 
     // From now on, estimates are too low by so many standard deviations of their errors, for nodes
     // at about this distance.
-    void set_margin(float deviations, uint32_t distance);
+    // Only that part of the query matters which is at a right angle to the way from the centre to
+    // the node. It is no longer than the distance from either.
+    void set_margin(float deviations, uint32_t distance) {
+        deviation_ = std::sqrt(per_distance_ * std::min(static_cast<float>(distance), nearest_) +
+                               of_tables_);
+        query_.shift = shift_ - deviations * deviation_;
+    }
     // That standard deviation for one sketch.
-    float deviation_of(const uint8_t* sketch) const;
+    float deviation_of(const uint8_t* sketch) const {
+        const uint32_t b = base::load_le<uint16_t>(sketch + query_.code_bytes + 2);
+        const float size = std::fabs(std::bit_cast<float>(b << 16)) * deviation_;
+        return size < 1e9F ? size : 1e9F;
+    }
+    // The distance of the nearest centre, without the extra dimensions of dot.
+    float nearest_centre() const { return nearest_; }
     size_t heap_bytes() const {
-        return tables_.size() + entry_points_.capacity() * sizeof(uint32_t);
+        return tables_.size() + (entry_points_.capacity() + values_.capacity()) * sizeof(uint32_t);
     }
 
   private:
-    SketchFormat format_;
     uint32_t cells_ = 0, cells_taken_ = 0;
     std::vector<uint32_t> entry_points_;
-    std::array<uint32_t, Sketcher::cells_max> untaken_{};  // the distances of the centres
-    std::array<float, Sketcher::cells_max> centres_{};     // by any byte
+    // The distances of the centres, with their numbers in the lowest byte.
+    std::array<int32_t, Sketcher::cells_max> untaken_{};
+    std::array<float, Sketcher::cells_max> centres_{};  // by any byte
+    std::vector<float> values_;
     AlignedBytes tables_;
-    vector::codes::CompareEntries kernel_ = nullptr;
     vector::codes::EntryQuery query_;
     float shift_ = 0;  // of `query_`, without a margin
     // The variance of a product with the levels has a part from the code, which is proportional to
     // the distance, and one from the tables.
-    float per_distance_ = 0, of_tables_ = 0, distance_max_ = 0, deviation_ = 0;
+    float per_distance_ = 0, of_tables_ = 0, nearest_ = 0, deviation_ = 0;
     vector::codes::EntryBatch batch_{};
     std::array<float, vector::codes::kBatchEntries> estimates_{};
 };

@@ -10,7 +10,7 @@
 //
 // `Nodes` has these members. The first two return false if reading failed.
 //   bool block(node, const uint8_t** block)            valid until the next call
-//   bool sketches(nodes, const uint8_t** sketches)     the same
+//   bool sketches(nodes, ScatteredEntries* sketches)   the same
 //   void request_block(node), request_sketches(nodes), plan_sketches(nodes)
 // Not thread-safe: belongs to one search.
 #pragma once
@@ -47,9 +47,11 @@ class SketchSearch {
             if (!visit_all()) return false;
         }
         bool is_outside = false;
-        if (!limits_.examine_results(nodes_, query_, scratch_.prepared, &is_outside)) return false;
+        if (!limits_.examine_results(nodes_, query_, scratch_.copy, &is_outside)) return false;
         if (!is_outside) return true;
-        const SketchQuery::Least more{.cells = sketcher.cells() / 6, .nodes = 256};
+        const size_t eighths = limits_.eighths_of_walks();
+        const SketchQuery::Least more{.cells = sketcher.cells() * eighths / 48,
+                                      .nodes = 32 * eighths};
         return walk_from(sketches_.entry_points(entrances, more)) && visit_all();
     }
 
@@ -98,14 +100,13 @@ class SketchSearch {
     }
 
     uint32_t choose() {
-        while (const Frontier::Entry* const entry = scratch_.frontier.take(limits_.estimate())) {
-            if (entry->estimate >= limits_.passing_estimate() && !may_answer_(entry->node))
-                continue;
-            if constexpr (requires { may_answer_.prepare(kNoNode); })
-                may_answer_.prepare(entry->node);
-            return entry->node;
+        while (true) {
+            const auto [estimate, node] = scratch_.frontier.take(limits_.estimate());
+            if (node == kNoNode) return node;
+            if (estimate >= limits_.passing_estimate() && !may_answer_(node)) continue;
+            if constexpr (requires { may_answer_.prepare(node); }) may_answer_.prepare(node);
+            return node;
         }
-        return kNoNode;
     }
 
     // Lowers `best`, if there is one, to SketchQuery::ranked() of each node.
@@ -113,12 +114,10 @@ class SketchSearch {
         nodes_.request_sketches(met_.request(kBatch));
         const std::span<const uint32_t> nodes = met_.remove(kBatch);
         const auto next = nodes_.plan_sketches(met_.request(kBatch));
-        if (!nodes_.sketches(nodes, sketches_.sketches())) return false;
-        uint32_t near = sketches_.estimate(nodes.size(), limits_.estimate(), next);
-        for (; near != 0; near &= near - 1) {
-            const auto i = static_cast<size_t>(std::countr_zero(near));
-            scratch_.frontier.add(sketches_.estimate_of(i), nodes[i]);
-        }
+        ScatteredEntries entries;
+        if (!nodes_.sketches(nodes, &entries)) return false;
+        if (sketches_.estimate(entries, limits_.estimate(), next) != 0)
+            scratch_.frontier.add(sketches_.estimates(), nodes);
         for (size_t i = 0; best != nullptr && i < nodes.size(); ++i)
             *best = std::min(*best, sketches_.ranked(i, nodes[i]));
         return true;
@@ -136,10 +135,10 @@ class SketchSearch {
             limits_.add_excluded();
             return true;
         }
-        const uint8_t* sketch = nullptr;
+        ScatteredEntries sketch;
         if (!nodes_.sketches({&node, 1}, &sketch)) return false;
         sketches_.set_margin(SearchLimits::margin, limits_.distance());
-        limits_.add_result(distance, node, sketches_.deviation_of(sketch));
+        limits_.add_result(distance, node, sketches_.deviation_of(sketch[0]));
         return true;
     }
 
@@ -168,8 +167,9 @@ class SketchSearch {
         nodes_.request_sketches(entry_points);
         for (auto rest = entry_points; !rest.empty();) {
             const auto part = rest.first(std::min(kBatch, rest.size()));
-            if (!nodes_.sketches(part, sketches_.sketches())) return false;
-            sketches_.estimate(part.size(), 0);
+            ScatteredEntries entries;
+            if (!nodes_.sketches(part, &entries)) return false;
+            sketches_.estimate(entries, 0);
             for (size_t i = 0; i < part.size(); ++i) {
                 starts.push_back(sketches_.ranked(i, part[i]));
                 if (sketches_.estimate_of(i) < limits_.estimate()) meet(part.subspan(i, 1));

@@ -10,6 +10,8 @@
 namespace grape::index::graph {
 namespace {
 
+constexpr uint32_t kDimsAtOnce = 256;
+
 using Distances = std::array<uint32_t, Sketcher::cells_max>;
 
 void measure_codes(const uint8_t* code, base::Bytes others, size_t bytes, uint32_t* distances) {
@@ -40,12 +42,22 @@ int32_t squares_between(const uint8_t* a, const uint8_t* b, size_t size) {
 
 // The error of an estimate falls with the root of its bits, whatever the length of the vector is.
 // So long vectors need only some of their dimensions. Small codes are quick to compare themselves.
-SketchFormat SketchFormat::of(const GraphShape& shape) {
-    constexpr uint32_t kDimsMin = 32, kTwoBitsMax = 224, kInOneLine = 464, kOneLineMax = 640;
-    if (shape.measure() != vector::codes::CodeMeasure::squares || shape.dim < kDimsMin) return {};
-    if (shape.dim <= kTwoBitsMax) return {.dims = shape.dim, .bits = 2};
-    return {.dims = std::min(shape.dim, shape.dim <= kOneLineMax ? kInOneLine : dims_max),
-            .bits = 1};
+SketchFormat SketchFormat::of(const GraphShape& shape, vector::codes::Packing packing) {
+    constexpr uint32_t kDimsMin = 32, kTwoBitsMax = 224, kInOneLine = 464, kOneLineMax = 640,
+                       kInTwoLines = 976;
+    SketchFormat out;
+    if (shape.has_exact_codes()) return out;
+    if (const uint32_t of_two = vector::codes::bits_of_two(packing); of_two != 0) {
+        out.bits = std::bit_ceil((of_two + 1) / 2);
+        // Next to the links, fewer dimensions would save nothing.
+        out.dims = std::max(shape.dim * of_two / (2 * out.bits), std::min(shape.dim, 64U));
+        out.bytes = out.cell_at() + 1;
+    } else if (shape.measure() == vector::codes::CodeMeasure::squares && shape.dim >= kDimsMin) {
+        out.bits = shape.dim <= kTwoBitsMax ? 2 : 1;
+        out.dims = std::min(shape.dim, shape.dim <= kOneLineMax ? kInOneLine : kInTwoLines);
+        out.bytes = std::bit_ceil(out.cell_at() + 1);
+    }
+    return out;
 }
 
 // More cells give hardly better estimates, and each search measures all centres.
@@ -54,7 +66,7 @@ uint32_t Sketcher::cells_for(uint64_t nodes) {
     return static_cast<uint32_t>(std::clamp<double>(root / 6, 1, cells_max));
 }
 
-base::Result<Sketcher> Sketcher::train(const CodeScale& scale, uint32_t cells,
+base::Result<Sketcher> Sketcher::train(const CodeScale& scale, SketchFormat format, uint32_t cells,
                                        std::span<const uint8_t* const> sample, Workers& workers,
                                        const std::function<bool()>& stop) {
     constexpr int kRounds = 6;
@@ -72,12 +84,12 @@ base::Result<Sketcher> Sketcher::train(const CodeScale& scale, uint32_t cells,
         });
     };
     GRAPE_ASSIGN(const auto found, vector::k_means<uint8_t>(points, bytes, cells, kRounds, assign));
-    return Sketcher(scale, SketchFormat::of(scale.shape()), AlignedBytes(found.centres));
+    return Sketcher(scale, format, AlignedBytes(found.centres));
 }
 
 Sketcher::Sketcher(const CodeScale& scale, SketchFormat format, AlignedBytes centres)
     : shape_(scale.shape()), format_(format), centres_(std::move(centres)) {
-    GRAPE_DCHECK(format.bits != 0 && format.dims <= std::min(shape_.dim, SketchFormat::dims_max));
+    GRAPE_DCHECK(format.bits != 0 && format.dims <= shape_.dim);
     const std::vector<float> any_query(shape_.dim);
     std::vector<float> scratch;
     std::vector<uint8_t> code(shape_.code_bytes());
@@ -107,21 +119,27 @@ uint16_t Sketcher::encode(const uint8_t* code, uint8_t* sketch) const {
     distances[cell] = UINT32_MAX;
     const uint8_t* const middle = centre(cell);
     const int32_t squares = squares_between(code, middle, shape_.dim);
-    const auto apart = static_cast<int>(
-        std::ceil(vector::codes::kLevelDistance * std::sqrt(1.0 * squares / shape_.dim)));
-    const int outer = format_.bits == 2 ? 1 : 0, highest = 1 + 2 * outer;
-    std::array<uint8_t, SketchFormat::dims_max> fields{};
+    const auto per_level =
+        static_cast<float>(std::sqrt(1.0 * shape_.dim / std::max(squares, 1)) /
+                           vector::codes::field_facts(format_.bits).level_distance);
+    const int highest = (1 << format_.bits) - 1;
+    std::memset(sketch, 0, format_.bytes);
     int32_t along = 0, with_centre = 0;  // both of twice the levels
-    for (size_t d = 0, end = format_.dims; d < end; ++d) {
-        const int rest = code[d] - middle[d];
-        const int field =
-            int{rest >= 0} + (outer & int{rest > -apart}) + (outer & int{rest >= apart});
-        fields[d] = static_cast<uint8_t>(field);
-        along += (2 * field - highest) * rest;
-        with_centre += (2 * field - highest) * (middle[d] - vector::codes::kCodeOrigin);
+    for (uint32_t first = 0; first < format_.dims; first += kDimsAtOnce) {
+        std::array<uint8_t, kDimsAtOnce> fields{};
+        const uint32_t size = std::min(kDimsAtOnce, format_.dims - first);
+        for (size_t i = 0; i < size; ++i) {
+            const int rest = code[first + i] - middle[first + i];
+            const auto place =
+                static_cast<float>(rest) * per_level + static_cast<float>(highest + 1) / 2;
+            const int field = std::clamp(static_cast<int>(place), 0, highest);
+            fields[i] = static_cast<uint8_t>(field);
+            along += (2 * field - highest) * rest;
+            with_centre += (2 * field - highest) * (middle[first + i] - vector::codes::kCodeOrigin);
+        }
+        vector::codes::put_fields(fields.data(), size, format_.bits,
+                                  sketch + first * format_.bits / 8);
     }
-    std::memset(sketch, 0, format_.bytes());
-    vector::codes::put_fields(fields.data(), format_.dims, format_.bits, sketch);
     const uint32_t b = along > 0 ? rounded_to_half(-4.0 * squares / along) : 0;
     const double a = squares - double{std::bit_cast<float>(b)} * with_centre / 2 +
                      extra_distance(code) - extra_distance(middle);

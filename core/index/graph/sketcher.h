@@ -1,7 +1,7 @@
 // Sketcher: divides the nodes of a graph into a few cells, and makes their *sketches*. A sketch
-// describes the code of a node (graph_code.h) relative to the centre of its cell, in one or two
-// lines of the CPU's cache. It is an entry (core/vector/codes/entries.h), followed by the number of
-// the cell in one byte.
+// describes the code of a node (graph_code.h) relative to the centre of its cell. It is an entry
+// (core/vector/codes/entries.h), followed by the number of the cell in one byte. It fills one or
+// two lines of the CPU's cache, unless a packing gives its size.
 //
 // Invariant: the same codes give the same centres and sketches on every CPU.
 // Immutable.
@@ -13,23 +13,19 @@
 #include "core/index/graph/graph_blocks.h"
 #include "core/index/graph/graph_code.h"
 #include "core/index/workers.h"
+#include "core/vector/codes/packing.h"
 
 namespace grape::index::graph {
 
 struct SketchFormat {
-    static constexpr uint32_t dims_max = 976;
+    uint32_t dims = 0;   // the first ones of a code
+    uint32_t bits = 0;   // for each of them: 1, 2 or 4; 0 if a graph has no sketches
+    uint32_t bytes = 0;  // of a sketch
 
-    uint32_t dims = 0;  // the first ones of a code
-    uint32_t bits = 0;  // for each of them: 1 or 2; 0 if a graph has no sketches
-
-    static SketchFormat of(const GraphShape& shape);
-    size_t code_bytes() const { return size_t{vector::codes::field_groups(dims)} * bits; }
-    size_t cell_at() const { return code_bytes() + 4; }
-    // At least what the kernel reads.
-    size_t bytes() const {
-        return bits == 0 ? 0
-                         : std::max(std::bit_ceil(cell_at() + 1), vector::codes::kEntryStepBytes);
-    }
+    static SketchFormat of(const GraphShape& shape,
+                           vector::codes::Packing packing = vector::codes::Packing::none);
+    uint32_t code_bytes() const { return vector::codes::entry_code_bytes(dims, bits); }
+    uint32_t cell_at() const { return code_bytes() + 4; }
 };
 
 // The entry points of a graph, cell by cell.
@@ -49,7 +45,7 @@ class Sketcher {
     static uint32_t cells_for(uint64_t nodes);
     // The sample has at least one code for each cell. Returns Code::cancelled if `stop` returns
     // true.
-    static base::Result<Sketcher> train(const CodeScale& scale, uint32_t cells,
+    static base::Result<Sketcher> train(const CodeScale& scale, SketchFormat format, uint32_t cells,
                                         std::span<const uint8_t* const> sample, Workers& workers,
                                         const std::function<bool()>& stop);
     // `centres` are codes, and may have any bytes.
@@ -66,7 +62,7 @@ class Sketcher {
     int32_t extra_distance(const uint8_t* code) const;
     // Writes the distance of each centre from a code.
     void measure_centres(const uint8_t* code, uint32_t* distances) const;
-    // Writes format().bytes(). Returns the cell times 256, plus the second nearest one, so that
+    // Writes format().bytes. Returns the cell times 256, plus the second nearest one, so that
     // near nodes often have the same *place*.
     uint16_t encode(const uint8_t* code, uint8_t* sketch) const;
     // Turns a copy of a node's code into that of a query.

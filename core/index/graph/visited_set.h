@@ -4,6 +4,8 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <cstdint>
 #include <cstring>
 #include <utility>
@@ -21,11 +23,11 @@ class VisitedSet {
             marks_.assign(size_t{count} + 1, 0);
             mark_ = 0;
         }
-        marks_.back() = ++mark_;
+        marks_.front() = ++mark_;
     }
     // Marks the node as visited. Returns false if it already was.
-    bool visit(uint32_t node) { return std::exchange(marks_[node], mark_) != mark_; }
-    bool contains(uint32_t node) const { return marks_[node] == mark_; }
+    bool visit(uint32_t node) { return std::exchange(marks_[size_t{node} + 1], mark_) != mark_; }
+    bool contains(uint32_t node) const { return marks_[size_t{node} + 1] == mark_; }
     // Visits the nodes in `degree` slots of links, and writes the new ones to `fresh`, which needs
     // room for all. Returns their number, or -1 if a link is out of range.
     int visit_links(const uint8_t* links, uint32_t degree, uint32_t* fresh) {
@@ -35,31 +37,33 @@ class VisitedSet {
         const uint8_t mark = mark_;
         const auto count = static_cast<uint32_t>(marks_.size() - 1);
         size_t size = 0;
-        Words wrong = {};
-        // No branch depends on a link, because the CPU could not predict it. Unused slots lead to
-        // the last mark.
         for (uint32_t first = 0; first < degree && link_at(links, first) != kNoNode;
              first += kAtOnce) {
             const uint8_t* const some = links + size_t{4} * first;
+            Words wrong = {};
             for (uint32_t i = 0; i < kAtOnce; i += 4) {
                 Words four;
                 std::memcpy(&four, some + size_t{4} * i, sizeof(four));
                 wrong |= __builtin_bit_cast(Words, four + 1 > count);
             }
+            const auto halves = std::bit_cast<std::array<uint64_t, 2>>(wrong);
+            if ((halves[0] | halves[1]) != 0) return -1;
+                // No branch depends on a link, because the CPU could not predict it. Unused slots
+                // lead to the first mark.
 #pragma GCC unroll 16
             for (uint32_t i = 0; i < kAtOnce; ++i) {
-                const uint32_t node = fresh[size] = std::min(link_at(some, i), count);
-                size += std::exchange(marks[node], mark) != mark ? 1 : 0;
+                const uint32_t node = fresh[size] = link_at(some, i);
+                size += std::exchange(marks[node + 1], mark) < mark ? 1 : 0;
             }
         }
-        return (wrong[0] | wrong[1] | wrong[2] | wrong[3]) != 0 ? -1 : static_cast<int>(size);
+        return static_cast<int>(size);
     }
     size_t heap_bytes() const {
         return marks_.capacity();
     }
 
   private:
-    std::vector<uint8_t> marks_;  // by node, and one more that is always set
+    std::vector<uint8_t> marks_;  // one that is always set, and then by node; at most `mark_`
     uint8_t mark_ = 0;
 };
 

@@ -49,11 +49,12 @@ class Meter {
 double Meter::cost_of(const graph::GraphReply& reply) const {
     constexpr double kPerByte = 1.5, kPerCode = 200, kPerBlock = 1500, kPerScore = 600;
     const graph::BlockShape& block = graph_.block_shape();
-    double visit = kPerCode + kPerByte * static_cast<double>(block.code_bytes);
-    if (graph_.has_sketches()) {
+    double visit =
+        kPerCode + kPerByte * static_cast<double>(block.code_bytes + graph_.sketches().stride());
+    if (graph_.is_fast()) {
         visit = kPerBlock +
                 kPerByte * static_cast<double>(block.stride() + 16 * graph_.sketches().stride());
-    } else if (graph_.packer() != nullptr && graph_.recall().needs_full_codes) {
+    } else if (graph_.recall().needs_full_codes) {
         visit = kPerBlock + 2 * kPerByte * static_cast<double>(graph_.shape().code_bytes());
     }
     return static_cast<double>(reply.visits) * visit +
@@ -132,8 +133,8 @@ base::Status measure_recall(graph::GraphSegment& graph, const DistinctVectors& v
                             const std::function<bool()>& stop) {
     Meter meter(graph, vectors, sample, stop);
     GRAPE_ASSIGN(RecallCurve best, meter.measure(false, target));
-    // Packed codes are meant to save memory, so searches keep them as long as they work.
-    if (graph.packer() != nullptr && best.step_for(0, graph.defaults().ef) == nullptr) {
+    // A packing is meant to save memory, so searches keep it as long as it works.
+    if (graph.is_packed() && best.step_for(0, graph.defaults().ef) == nullptr) {
         GRAPE_ASSIGN(RecallCurve full, meter.measure(true, target));
         if (full.step_for(0, graph.defaults().ef) != nullptr) best = std::move(full);
     }

@@ -86,10 +86,10 @@ base::Result<uint64_t> count_blurred(const graph::CodeScale& scale, const Distin
 }  // namespace
 
 base::Result<bool> keeps_order(const graph::CodeScale& scale, const DistinctVectors& vectors,
-                               const ExactSample& sample, bool has_sketches) {
+                               const ExactSample& sample, bool is_fast) {
     if (scale.shape().has_exact_codes()) return true;
     // With the dot product, the blur depends on the longest vector, and is often wide.
-    const bool allows_blur = has_sketches && scale.shape().distance != vector::Distance::dot;
+    const bool allows_blur = is_fast && scale.shape().distance != vector::Distance::dot;
     std::vector<Blur> typical, remote;
     graph::RecallCurve::Step shares;
     GRAPE_ASSIGN(shares.recall,
@@ -102,13 +102,13 @@ base::Result<bool> keeps_order(const graph::CodeScale& scale, const DistinctVect
 }
 
 base::Result<graph::CodeScale> choose_scale(const DistinctVectors& vectors,
-                                            const ExactSample& sample, bool has_sketches) {
+                                            const ExactSample& sample, bool is_fast) {
     graph::GraphShape shape = vectors.shape;
     // A wider scale helps if a few vectors lie outside the range of all others.
     for (const float width : {1.0F, 2.0F, 4.0F}) {
         GRAPE_ASSIGN(graph::CodeScale scale,
                      graph::train_scale(shape, vectors.size(), vectors.read, width));
-        GRAPE_ASSIGN(const bool is_fine, keeps_order(scale, vectors, sample, has_sketches));
+        GRAPE_ASSIGN(const bool is_fine, keeps_order(scale, vectors, sample, is_fast));
         if (is_fine) return scale;
     }
     shape.has_floats = true;

@@ -42,7 +42,7 @@ class GraphBuild {
     Status create_builder();
     bool gives_way();
     void use_all_cores();
-    bool has_sketches() const;
+    bool is_fast() const;
     bool serve_searches();
     Result<graph::ScratchMaker> hold_memory(const graph::GraphBuildOptions& options);
 
@@ -94,10 +94,10 @@ Result<bool> GraphBuild::suits(const graph::CodeScale& scale) const {
         // The vectors that needed floats may be gone.
         if (base_->deleted.count() == 0) return true;
         GRAPE_ASSIGN(const auto best,
-                     recall::choose_scale(vectors_->distinct(), sample_, has_sketches()));
+                     recall::choose_scale(vectors_->distinct(), sample_, is_fast()));
         return best.shape().has_floats;
     }
-    return recall::keeps_order(scale, vectors_->distinct(), sample_, has_sketches());
+    return recall::keeps_order(scale, vectors_->distinct(), sample_, is_fast());
 }
 
 Result<bool> GraphBuild::prepare(bool anew) {
@@ -149,8 +149,7 @@ Status GraphBuild::create_builder() {
         }
         shape_ = from.graph->shape();
     } else {
-        GRAPE_ASSIGN(options.scale,
-                     recall::choose_scale(vectors_->distinct(), sample_, has_sketches()));
+        GRAPE_ASSIGN(options.scale, recall::choose_scale(vectors_->distinct(), sample_, is_fast()));
         shape_ = options.scale->shape();
         if (shape_.has_floats && !floats_fit_) {
             // Bytes may still help, and the measured recall tells.
@@ -162,7 +161,7 @@ Status GraphBuild::create_builder() {
     GraphVectors::NewNodes nodes = vectors_->new_nodes(reuses_);
     linked_ = nodes.entries.size();
     kept_ = vectors_->distinct().size() - linked_;
-    if (!shape_.has_floats) options.packing = settings().packing;
+    options.packing = settings().packing;
     GRAPE_ASSIGN(graph::ScratchMaker scratch, hold_memory(options));
     options.threads = 2;
     thread_bytes_ = graph::GraphBuilder::memory(shape_, options, kept_ + linked_).other_bytes;
@@ -175,7 +174,7 @@ Status GraphBuild::create_builder() {
 }
 
 // If its codes are bytes.
-bool GraphBuild::has_sketches() const {
+bool GraphBuild::is_fast() const {
     return settings().packing == vector::codes::Packing::none &&
            graph::SketchFormat::of(vectors_->distinct().shape).bits != 0;
 }

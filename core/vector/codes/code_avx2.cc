@@ -16,22 +16,6 @@ struct Avx2 {
         return _mm256_load_si256(reinterpret_cast<const __m256i*>(from));
     }
     static Sums none() { return _mm256_setzero_si256(); }
-    using Products = __m256i;
-    static Bytes load_any(const uint8_t* from) {
-        return _mm256_loadu_si256(reinterpret_cast<const __m256i*>(from));
-    }
-    template <int mask>
-    static Bytes field(Bytes bytes, int shift) {
-        return _mm256_and_si256(_mm256_srl_epi16(bytes, _mm_cvtsi32_si128(shift)),
-                                _mm256_set1_epi8(mask));
-    }
-    static Products no_products() { return _mm256_setzero_si256(); }
-    static Products add_products(Products sums, Bytes a, Bytes b) {
-        return _mm256_add_epi16(sums, _mm256_maddubs_epi16(a, b));
-    }
-    static Sums widen(Sums sums, Products products) {
-        return _mm256_add_epi32(sums, _mm256_madd_epi16(products, _mm256_set1_epi16(1)));
-    }
     static Sums add_squares(Sums sums, Bytes a, Bytes b) {
         const __m256i apart = _mm256_abs_epi8(_mm256_sub_epi8(a, b));
         const __m256i pairs = _mm256_maddubs_epi16(apart, apart);

@@ -3,11 +3,9 @@
 #include <initializer_list>
 
 #include "core/base/bytes.h"
-#include "core/base/check.h"
 #include "core/base/system/cpu.h"
 #include "core/base/system/machine.h"
 #include "core/vector/codes/code_distance.h"
-#include "core/vector/codes/packed_bits.h"
 #include "core/vector/codes/wide_codes.h"
 
 namespace grape::vector::codes {
@@ -34,13 +32,6 @@ const CodeKernels& best_code_kernels() {
     return *kernels;
 }
 
-// The first kernel of a table has the number 1.
-template <typename Kernel, size_t size>
-Kernel kernel_at(const Kernel (&kernels)[size], size_t number) {
-    GRAPE_DCHECK(number >= 1 && number <= size);
-    return kernels[number - 1];
-}
-
 }  // namespace
 
 const CodeKernels* code_kernels_for(CodeTarget target) {
@@ -63,26 +54,21 @@ const CodeKernels* code_kernels_for(CodeTarget target) {
 
 CodeDistances code_distances(CodeMeasure measure) {
     if (measure > CodeMeasure::differences) return wide_distances(measure);
-    return kernel_at(best_code_kernels().of, static_cast<size_t>(measure));
+    return best_code_kernels().of[measure == CodeMeasure::squares ? 0 : 1];
 }
 
-CodeDistances bits_distances(Packing packing) {
-    return kernel_at(best_code_kernels().bits,
-                     packing == Packing::bits0_5 ? 5 : static_cast<size_t>(packing));
-}
-
+// A product moves the fields of one byte of the code into its highest byte.
 void put_fields(const uint8_t* fields, uint32_t dims, uint32_t bits, uint8_t* code) {
-    for (size_t group = 0; group < field_groups(dims); ++group) {
-        const auto eight = base::load_le<uint64_t>(fields + 8 * group);
-        for (uint32_t bit = 0; bit < bits; ++bit) {
-            *code++ = static_cast<uint8_t>(
-                (eight >> bit & 0x0101010101010101u) * 0x0102040810204080u >> 56);
+    const auto put = [=]<typename Word>(Word factor) {
+        for (size_t i = 0; i < entry_code_bytes(dims, bits); ++i) {
+            const auto word =
+                static_cast<Word>(base::load_le<Word>(fields + i * sizeof(Word)) * factor);
+            code[i] = static_cast<uint8_t>(word >> 8 * (sizeof(Word) - 1));
         }
-    }
-}
-
-CompareEntries compare_entries(uint32_t bits) {
-    return kernel_at(best_code_kernels().entries, bits);
+    };
+    if (bits == 1) put(uint64_t{0x0102040810204080});
+    if (bits == 2) put(uint32_t{0x01041040});
+    if (bits == 4) put(uint16_t{0x0110});
 }
 
 Hadamard hadamard_kernel() {

@@ -23,6 +23,11 @@ inline constexpr uint8_t kCodeMax = 127;
 // Products of codes use values relative to this one, which keeps them small.
 inline constexpr uint8_t kCodeOrigin = 64;
 
+// Rounds a number of bytes up to whole lines.
+constexpr size_t line_up(size_t bytes) {
+    return (bytes + kCodeLineBytes - 1) / kCodeLineBytes * kCodeLineBytes;
+}
+
 // Only the first two have kernels for each CPU target. See wide_codes.h for the others.
 enum class CodeMeasure : uint8_t {
     squares = 1,
@@ -54,11 +59,9 @@ struct SearchKernels {
     // See code_encode.h.
     void (*encode)(const float* values, const float* centres, size_t size, float per_step,
                    uint8_t* code);
-    // Writes the tables of a query (entries.h) for the values of `code`, relative to
-    // kCodeOrigin and multiplied by `per_unit`. Returns the sum of the rounded values.
-    int32_t (*make_tables)(const uint8_t* code, size_t dims, float per_unit, uint8_t* tables);
-    // The same for floats, whose greatest magnitude becomes the greatest value. Sets the factor.
-    int32_t (*scale_to_tables)(const float* values, size_t dims, float* per_step, uint8_t* tables);
+    // Prepares a query for entries whose fields have so many bits. `tables` must be aligned to 16
+    // bytes, have table_bytes(), and outlive the result.
+    EntryQuery (*entry_query)(const float* values, uint32_t dims, uint32_t bits, uint8_t* tables);
     // `others` are floats without alignment.
     void (*subtract)(const float* values, const uint8_t* others, size_t size, float* out);
 };
@@ -66,11 +69,9 @@ const SearchKernels& search_kernels();
 
 // The kernels of one target. Constant data, as ../kernels.h requires.
 struct CodeKernels {
-    CodeDistances of[2];    // index: measure - 1
-    CodeDistances bits[5];  // index: packing - 1, then bits0_5 (packing.h)
+    CodeDistances of[2];  // index: measure - 1
     Hadamard hadamard;
     SearchKernels search;
-    CompareEntries entries[2];  // index: bits per dimension - 1
 };
 extern const CodeKernels scalar_code_kernels;
 extern const CodeKernels sse41_code_kernels;

@@ -11,19 +11,6 @@ struct Scalar {
     static constexpr size_t width = 1;
     static Bytes load(const uint8_t* from) { return *from; }
     static Sums none() { return 0; }
-    using Products = int32_t;
-    static Bytes load_any(const uint8_t* from) { return *from; }
-    template <int mask>
-    static Bytes field(Bytes bytes, int shift) {
-        return bytes >> shift & mask;
-    }
-    static Products no_products() { return 0; }
-    static Products add_products(Products sums, Bytes a, Bytes b) {
-        return sums + a * static_cast<int8_t>(b);
-    }
-    static Sums widen(Sums sums, Products products) {
-        return sums + static_cast<uint32_t>(products);
-    }
     static Sums add_squares(Sums sums, Bytes a, Bytes b) {
         return sums + static_cast<uint32_t>((a - b) * (a - b));
     }
@@ -35,6 +22,12 @@ struct Scalar {
 };
 
 struct Lookup : Lookup16 {
+    using Products = Ints;
+    static Products add_products(Products sums, Bytes a, Bytes b) {
+        for (size_t i = 0; i < width; ++i) sums[i / 4] += a[i] * static_cast<int8_t>(b[i]);
+        return sums;
+    }
+    static Ints widen(Products sums) { return sums; }
     static void look_up(const Bytes& table, const Bytes& index, Bytes& out) {
         for (size_t i = 0; i < width; ++i) out[i] = table[index[i]];
     }

@@ -15,21 +15,6 @@ struct Sse41 {
         return _mm_load_si128(reinterpret_cast<const __m128i*>(from));
     }
     static Sums none() { return _mm_setzero_si128(); }
-    using Products = __m128i;
-    static Bytes load_any(const uint8_t* from) {
-        return _mm_loadu_si128(reinterpret_cast<const __m128i*>(from));
-    }
-    template <int mask>
-    static Bytes field(Bytes bytes, int shift) {
-        return _mm_and_si128(_mm_srl_epi16(bytes, _mm_cvtsi32_si128(shift)), _mm_set1_epi8(mask));
-    }
-    static Products no_products() { return _mm_setzero_si128(); }
-    static Products add_products(Products sums, Bytes a, Bytes b) {
-        return _mm_add_epi16(sums, _mm_maddubs_epi16(a, b));
-    }
-    static Sums widen(Sums sums, Products products) {
-        return _mm_add_epi32(sums, _mm_madd_epi16(products, _mm_set1_epi16(1)));
-    }
     static Sums add_squares(Sums sums, Bytes a, Bytes b) {
         const __m128i apart = _mm_abs_epi8(_mm_sub_epi8(a, b));
         const __m128i pairs = _mm_maddubs_epi16(apart, apart);
@@ -47,6 +32,14 @@ struct Sse41 {
 };
 
 struct Lookup : Lookup16 {
+    using Products = __m128i;
+    static Products add_products(Products sums, Bytes a, Bytes b) {
+        return _mm_add_epi16(
+            sums, _mm_maddubs_epi16(reinterpret_cast<__m128i>(a), reinterpret_cast<__m128i>(b)));
+    }
+    static Ints widen(Products sums) {
+        return reinterpret_cast<Ints>(_mm_madd_epi16(sums, _mm_set1_epi16(1)));
+    }
     static void look_up(const Bytes& table, const Bytes& index, Bytes& out) {
         out = reinterpret_cast<Bytes>(
             _mm_shuffle_epi8(reinterpret_cast<__m128i>(table), reinterpret_cast<__m128i>(index)));

@@ -1,16 +1,13 @@
 // Estimates how near the entries of cells (core/index/cells), or the sketches of a graph, are to a
 // query. An entry is one stretch of bytes, so a search can compare any selection of entries:
 //
-//   code      a byte for each group of 8 dimensions and each bit of a field, the lowest bit first
+//   code      a field of 1, 2 or 4 bits for each dimension, the first in the lowest bits
 //   numbers   a and b, each as the upper half of an f32
 //
-// A field of 1 or 2 bits stands for a level between -1.5 and 1.5. With these levels l, the least
-// value of an entry for a query v is
+// The *level* of a field is its distance from the middle of its range. With these levels l, the
+// least value of an entry for a query v is
 //
 //   base + per_a * a + b * (l * v + margin)
-//
-// The product comes from two tables of 16 bytes for each group, which SearchKernels makes of v.
-// Byte i of a table is the sum of the four rounded values whose bit is set in i, plus kTableOffset.
 //
 // Invariant: an estimate is the same on every CPU.
 // Thread-safe: pure functions.
@@ -25,39 +22,33 @@ inline constexpr uint32_t kBatchEntries = 64;
 // A kernel reads codes in steps of this many bytes, so these bytes must follow each entry.
 inline constexpr size_t kEntryStepBytes = 16;
 
-inline constexpr int kTableValueMax = 15, kTableOffset = 4 * kTableValueMax;
-// With 2 bits, this distance between levels gives the smallest error for normally distributed
-// values of variance 1.
-inline constexpr float kLevelDistance = 0.9957F;
-
-// The number of the groups is even.
-constexpr uint32_t field_groups(uint32_t dims) {
-    return (dims + 15) / 16 * 2;
-}
-// The bytes of the tables of a query, including the zeros that follow.
-constexpr size_t table_bytes(uint32_t dims) {
-    return 32 * (field_groups(dims) + kEntryStepBytes);
-}
-
-// Writes the code of `fields`, which has a byte for each dimension of all groups.
-void put_fields(const uint8_t* fields, uint32_t dims, uint32_t bits, uint8_t* code);
-
-struct EntryQuery {
-    // Aligned to 16 bytes. Zeros must follow for the groups that fill the last step.
-    const uint8_t* tables = nullptr;
-    uint32_t code_bytes = 0;
-    float per_a = 1;
-    float per_sum = 0, shift = 0;  // l * v = per_sum * sum of table entries - shift
-
-    // The tables have values in multiples of `step`, and `sum` is that of these multiples.
-    void use_tables(const uint8_t* own, uint32_t dims, uint32_t bits, float step, int32_t sum) {
-        const double offsets = 2.0 * kTableOffset * field_groups(dims);
-        tables = own;
-        code_bytes = field_groups(dims) * bits;
-        per_sum = step;
-        shift = static_cast<float>(double{step} * ((1 << bits) - 1) * (sum / 2.0 + offsets));
-    }
+// The size of the fields of a code, and what follows from it for normally distributed values of
+// variance 1.
+struct FieldFacts {
+    float level_distance;  // the one that gives the smallest error
+    float level_squares;   // the mean square of a level
+    float share;           // of the variance, which the levels explain
+    int32_t value_max;     // the values of a query are rounded to whole numbers up to this one
 };
+inline constexpr FieldFacts kFieldFacts[] = {
+    {1.596F, 0.25F, 0.64F, 15}, {0.9957F, 0.89F, 0.88F, 31}, {0.3352F, 8.8F, 0.988F, 31}};
+[[gnu::always_inline]] constexpr FieldFacts field_facts(uint32_t bits) {
+    return kFieldFacts[bits / 2];
+}
+
+// An even number.
+[[gnu::always_inline]] constexpr uint32_t entry_code_bytes(uint32_t dims, uint32_t bits) {
+    return (dims * bits + 15) / 16 * 2;
+}
+// The room for the tables of a query.
+constexpr size_t table_bytes(uint32_t dims, uint32_t bits) {
+    const size_t steps = (entry_code_bytes(dims, bits) + kEntryStepBytes - 1) / kEntryStepBytes;
+    return steps * kEntryStepBytes * (bits == 1 ? 32 : 8 / bits);
+}
+
+// Writes the code of `fields`, which has a byte for each dimension, and zeros up to a multiple of
+// 16.
+void put_fields(const uint8_t* fields, uint32_t dims, uint32_t bits, uint8_t* code);
 
 // The arrays have spare places, so that a caller can fill them in steps of eight.
 struct EntryBatch {
@@ -72,6 +63,10 @@ struct ScatteredEntries {
     size_t bytes = 0;
     const uint32_t* numbers = nullptr;
     uint32_t count = 0;
+
+    [[gnu::always_inline]] const uint8_t* operator[](size_t index) const {
+        return first + numbers[index] * bytes;
+    }
 };
 
 struct EntryScan {
@@ -80,16 +75,22 @@ struct EntryScan {
     float bound = 0;
     // The kernel prefetches as many bytes from here on as its entries have, unless this is null.
     const uint8_t* ahead = nullptr;
-    // It also prefetches these, a few at a time: a CPU stalls if it is asked for many at once.
+    // It also prefetches up to two lines of each of these, a few at a time: a CPU stalls if it is
+    // asked for many at once.
     ScatteredEntries scattered = {};
 };
 
-// Writes the least value of each entry, and returns a bit mask of those that are not above the
-// bound.
-using CompareEntries = uint64_t (*)(const EntryQuery& query, const EntryBatch& batch,
-                                    const EntryScan& scan, float* least);
-
-// The fastest kernel that this CPU supports. `bits` is 1 or 2.
-CompareEntries compare_entries(uint32_t bits);
+// Made by SearchKernels::entry_query.
+struct EntryQuery {
+    // Writes the least value of each entry, and returns a bit mask of those that are not above the
+    // bound.
+    uint64_t (*compare)(const EntryQuery& query, const EntryBatch& batch, const EntryScan& scan,
+                        float* least) = nullptr;
+    const uint8_t* tables = nullptr;
+    uint32_t code_bytes = 0;
+    float step = 0;  // to whose multiples the values of the query were rounded
+    float per_a = 1;
+    float per_sum = 0, shift = 0;  // l * v = per_sum * the sum from the tables - shift
+};
 
 }  // namespace grape::vector::codes

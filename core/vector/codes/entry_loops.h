@@ -1,199 +1,166 @@
-// The kernel of entries.h, as a template over the class `Lookup` of each target
-// (lookup.h). A table look-up needs the same byte of 16 codes in each lane of a register,
-// so the kernel transposes 16 bytes of these codes at a time.
+// The kernels of entries.h, as templates over the class `Lookup` of each target (lookup.h), and
+// over the class `Sums` for each size of fields (bit_sums.h, field_sums.h).
 //
 // In an anonymous namespace, and without calls to std functions, as ../kernels.h explains.
 // Thread-safe: pure functions.
 #pragma once
 
-#include <utility>
-
+#include "core/vector/codes/bit_sums.h"
 #include "core/vector/codes/code_distance.h"
-#include "core/vector/codes/lookup.h"
+#include "core/vector/codes/field_sums.h"
 
 namespace grape::vector::codes {
 namespace {
 
-// In each lane of 16 bytes: eight bytes of `a` from `first` on, in turns with those of `b`.
-template <size_t first, class Bytes, size_t... place>
-[[gnu::always_inline]] inline Bytes zip(const Bytes& a, const Bytes& b,
-                                        std::index_sequence<place...> /*places*/) {
-    return __builtin_shufflevector(
-        a, b, (place / 16 * 16 + first + place % 16 / 2 + place % 2 * sizeof(Bytes))...);
-}
-
-// Moves one bit of the number of a register into the number of a byte.
-template <class Bytes>
-[[gnu::always_inline]] inline void zip_all(Bytes (&rows)[8]) {
-    constexpr auto places = std::make_index_sequence<sizeof(Bytes)>();
-    Bytes next[8];
-#pragma GCC unroll 4
-    for (size_t i = 0; i < 4; ++i) {
-        next[2 * i] = zip<0>(rows[i], rows[i + 4], places);
-        next[2 * i + 1] = zip<8>(rows[i], rows[i + 4], places);
-    }
-#pragma GCC unroll 8
-    for (size_t i = 0; i < 8; ++i) rows[i] = next[i];
-}
-
-// The sums of table entries for as many codes as a register has bytes.
-template <class Lookup, int bits>
-class EntrySums {
-    using Bytes = typename Lookup::Bytes;
-    using Pairs = typename Lookup::Pairs;
-    using Words = typename Lookup::Words;
-    static constexpr size_t width = Lookup::width;
-
+// What an EntryScan has still to prefetch.
+class Prefetches {
   public:
-    // Adds the 16 bytes from `at` on of each code.
-    [[gnu::always_inline]] void add(const uint8_t* const* entries, size_t at,
-                                    const uint8_t* tables) {
-        constexpr auto places = std::make_index_sequence<width>();
-        // In this order, move_to() need not sort the sums.
-        const auto load = [entries, at](size_t byte) {
-            const uint8_t* lanes[width / 16];
-#pragma GCC unroll 4
-            for (size_t lane = 0; lane < width / 16; ++lane)
-                lanes[lane] = entries[byte % 4 * (width / 4) + lane * 4 + byte / 4] + at;
-            Bytes joined;
-            Lookup::join(lanes, joined);
-            return joined;
-        };
-        Bytes low[8], high[8];
-#pragma GCC unroll 8
-        for (size_t i = 0; i < 8; ++i) {
-            const Bytes a = load(i), b = load(i + 8);
-            low[i] = zip<0>(a, b, places);
-            high[i] = zip<8>(a, b, places);
-        }
-        add_half(low, tables);
-        add_half(high, tables + size_t{32} * 8 / bits);
+    [[gnu::always_inline]] explicit Prefetches(const EntryScan& scan)
+        : next_(scan.ahead), end_(scan.ahead), scattered_(scan.scattered) {}
+
+    [[gnu::always_inline]] void add_bytes(size_t bytes) {
+        if (next_ == nullptr) return;
+#pragma GCC unroll 2
+        for (end_ += bytes; next_ < end_; next_ += kCodeLineBytes) __builtin_prefetch(next_);
     }
-    // Adds the sums to those of the codes in their order, and begins again.
-    [[gnu::always_inline]] void move_to(Words (&sums)[4]) {
-        for (int bit = 0; bit < bits; ++bit) {
-            const auto odds = __builtin_bit_cast(Words, odd_[bit]);
-            const auto evens = __builtin_bit_cast(Words, both_[bit] - (odd_[bit] << 8));
-            sums[0] += (evens & 0xFFFF) << bit;
-            sums[1] += (odds & 0xFFFF) << bit;
-            sums[2] += (evens >> 16) << bit;
-            sums[3] += (odds >> 16) << bit;
-            both_[bit] = odd_[bit] = Pairs{};
+    [[gnu::always_inline]] void add_eight_entries() {
+        if (scattered_.count < 8) return;
+#pragma GCC unroll 8
+        for (size_t i = 0; i < 8; ++i) __builtin_prefetch(scattered_[i]);
+        if (scattered_.bytes > kCodeLineBytes) {
+#pragma GCC unroll 8
+            for (size_t i = 0; i < 8; ++i) __builtin_prefetch(scattered_[i] + kCodeLineBytes);
+        }
+        scattered_.numbers += 8;
+        scattered_.count -= 8;
+    }
+    [[gnu::always_inline]] void add_other_entries() {
+        for (size_t i = 0; i < scattered_.count; ++i) {
+            __builtin_prefetch(scattered_[i]);
+            __builtin_prefetch(scattered_[i] + scattered_.bytes - 1);
         }
     }
 
   private:
-    [[gnu::always_inline]] void add_half(Bytes (&rows)[8], const uint8_t* tables) {
-        zip_all(rows);
-        zip_all(rows);
-        zip_all(rows);
-#pragma GCC unroll 8
-        for (size_t i = 0; i < 8; ++i) {
-            Bytes low, high, first, second;
-            Lookup::repeat(tables + i / bits * 32, low);
-            Lookup::repeat(tables + i / bits * 32 + 16, high);
-            Lookup::look_up(low, rows[i] & 15, first);
-            Lookup::look_up(high, rows[i] >> 4, second);
-            const Pairs sum = __builtin_bit_cast(Pairs, first + second);
-            both_[i % bits] += sum;
-            if constexpr (requires { Lookup::add_odd(sum, sum); }) {
-                odd_[i % bits] = Lookup::add_odd(odd_[i % bits], sum);
-            } else {
-                odd_[i % bits] += sum >> 8;
-            }
-        }
-    }
-
-    // `odd_` has the sums of bytes 1, 3, 5 ..., and `both_` these, times 256, plus the others.
-    Pairs both_[bits] = {}, odd_[bits] = {};
+    const uint8_t *next_, *end_;
+    ScatteredEntries scattered_;
 };
 
-// Prefetches the first `count` of the entries, and removes them.
-[[gnu::always_inline]] inline void prefetch_some(ScatteredEntries& entries, uint32_t count) {
-    count = count < entries.count ? count : entries.count;
-    for (size_t at = 0; count != 0 && at < entries.bytes; at += kCodeLineBytes) {
-        for (uint32_t i = 0; i < count; ++i)
-            __builtin_prefetch(entries.first + at + entries.numbers[i] * entries.bytes);
-    }
-    entries.numbers += count;
-    entries.count -= count;
+template <class Words, size_t... place>
+[[gnu::always_inline]] inline Words gather(const uint8_t* const* entries, size_t at,
+                                           std::index_sequence<place...> /*places*/) {
+    const auto load = [at](const uint8_t* entry) {
+        uint32_t word = 0;
+        __builtin_memcpy(&word, entry + at, sizeof(word));
+        return word;
+    };
+    return Words{load(entries[place])...};
 }
 
-// Compares as many entries from `first` on as a register has bytes.
-template <class Lookup, int bits>
+// Compares Sums::entries entries from `first` on.
+template <class Lookup, class Sums>
 [[gnu::always_inline]] inline uint64_t compare_part(const EntryQuery& query,
-                                                    const EntryBatch& batch, const EntryScan& scan,
-                                                    size_t first, float* least) {
-    using Words = typename Lookup::Words;
+                                                    const EntryBatch& batch, size_t first,
+                                                    float bound, Prefetches& ahead, float* least) {
     using Floats = typename Lookup::Floats;
-    constexpr size_t width = Lookup::width, kAtOnce = width / 4;
-    // The sums of so many bytes of a code fit into 16 bits.
-    constexpr size_t kBytesMax = 65535 / (4 * kTableOffset) / kEntryStepBytes * kEntryStepBytes;
+    constexpr size_t width = Lookup::width, kAtOnce = width / 4, kParts = Sums::entries / kAtOnce;
     const uint8_t* const* const entries = batch.entries + first;
     const size_t code_bytes = query.code_bytes;
-    ScatteredEntries scattered = first == 0 ? scan.scattered : ScatteredEntries();
-    const auto per_step = static_cast<uint32_t>(
-        scattered.count == 0
-            ? 0
-            : scattered.count / uint32_t((code_bytes - 1) / kEntryStepBytes + 2) + 1);
-    prefetch_some(scattered, per_step);
-    uint32_t numbers[width];
-#pragma GCC unroll 16
-    for (size_t i = 0; i < width; ++i) {
-        uint32_t both = 0;
-        __builtin_memcpy(&both, entries[i] + code_bytes, sizeof(both));
-        __asm__("" : "+r"(both));  // the vector units have enough to do
-        numbers[i] = both;
-    }
-    size_t fetched = first * (code_bytes + 4);
-    const auto prefetch = [&fetched, ahead = scan.ahead](size_t bytes) {
-#pragma GCC unroll 16
-        for (size_t done = 0; ahead != nullptr && done < bytes; done += kCodeLineBytes)
-            __builtin_prefetch(ahead + fetched + done);
-        fetched += bytes;
-    };
-    Words sums[4] = {};
-    EntrySums<Lookup, bits> short_sums;
-    for (size_t at = 0; at < code_bytes;) {
-        const size_t end = at + kBytesMax < code_bytes ? at + kBytesMax : code_bytes;
-        for (; at < end; at += kEntryStepBytes) {
-            prefetch(width * kEntryStepBytes);
-            short_sums.add(entries, at, query.tables + at * 32 / bits);
-            prefetch_some(scattered, per_step);
+    ahead.add_eight_entries();
+    ahead.add_bytes(Sums::entries * (kParts == 1 ? code_bytes + 4 : 4));
+    typename Lookup::Ints sums[kParts] = {};
+    Sums short_sums;
+    size_t at = 0;
+    while (true) {
+        short_sums.add(entries, at, query.tables + at * Sums::tables_per_byte);
+        if (kParts != 1) {
+            ahead.add_bytes(Sums::entries * kEntryStepBytes);
+            ahead.add_eight_entries();
         }
-        short_sums.move_to(sums);
+        at += kEntryStepBytes;
+        if (at >= code_bytes) break;
+        if (at % Sums::bytes_max == 0) [[unlikely]]
+            short_sums.move_to(sums);
     }
-    prefetch(width * 4);
+    short_sums.move_to(sums);
     uint64_t near = 0;
 #pragma GCC unroll 4
-    for (size_t part = 0; part < 4; ++part) {
-        Words both;
+    for (size_t part = 0; part < kParts; ++part) {
+        const size_t place = first + part * kAtOnce;
+        const auto both = gather<typename Lookup::Words>(batch.entries + place, code_bytes,
+                                                         std::make_index_sequence<kAtOnce>());
         Floats bases, margins;
-        __builtin_memcpy(&both, numbers + part * kAtOnce, width);
-        __builtin_memcpy(&bases, batch.bases + first + part * kAtOnce, width);
-        __builtin_memcpy(&margins, batch.margins + first + part * kAtOnce, width);
-        const Floats sum =
-            __builtin_convertvector(__builtin_bit_cast(typename Lookup::Ints, sums[part]), Floats);
+        __builtin_memcpy(&bases, batch.bases + place, width);
+        __builtin_memcpy(&margins, batch.margins + place, width);
+        const Floats sum = __builtin_convertvector(sums[part], Floats);
         const Floats values = (bases + __builtin_bit_cast(Floats, both << 16) * query.per_a) +
                               __builtin_bit_cast(Floats, both & 0xFFFF0000) *
                                   (sum * query.per_sum + (margins - query.shift));
-        __builtin_memcpy(least + first + part * kAtOnce, &values, width);
-        near |= uint64_t{Lookup::signs(~(values > scan.bound))} << part * kAtOnce;
+        __builtin_memcpy(least + place, &values, width);
+        near |= uint64_t{Lookup::signs(~(values > bound))} << part * kAtOnce;
     }
     return near << first;
 }
 
-template <class Lookup, int bits>
-uint64_t compare_batch(const EntryQuery& query, const EntryBatch& batch, const EntryScan& scan,
+template <class Lookup, class Sums>
+uint64_t compare_batch(const EntryQuery& shared, const EntryBatch& batch, const EntryScan& scan,
                        float* least) {
-    if constexpr (Lookup::width > 32) {
+    if constexpr (Sums::entries > 32) {
+        using Narrow = typename Lookup::Narrow;
         if (scan.count <= 32)
-            return compare_batch<typename Lookup::Narrow, bits>(query, batch, scan, least);
+            return compare_batch<Narrow, BitSums<Narrow>>(shared, batch, scan, least);
     }
+    const EntryQuery query = shared;  // which `least` cannot alias
+    const uint32_t count = scan.count;
+    const float bound = scan.bound;
+    Prefetches ahead(scan);
     uint64_t near = 0;
-    for (size_t first = 0; first < scan.count; first += Lookup::width)
-        near |= compare_part<Lookup, bits>(query, batch, scan, first, least);
-    return scan.count < kBatchEntries ? near & ((uint64_t{1} << scan.count) - 1) : near;
+    for (size_t first = 0; first < count; first += Sums::entries)
+        near |= compare_part<Lookup, Sums>(query, batch, first, bound, ahead, least);
+    ahead.add_other_entries();
+    return count < kBatchEntries ? near & ((uint64_t{1} << count) - 1) : near;
+}
+
+// The value with the greatest magnitude becomes the greatest rounded one.
+template <class Lookup, class Sums>
+EntryQuery query_with(const float* values, uint32_t dims, uint8_t* tables) {
+    constexpr size_t kPart = 256, kPerStep = 8 * kEntryStepBytes / Sums::bits;
+    auto most = __builtin_bit_cast(int32_t, 1e-30F);  // bits have the order of the magnitudes
+    for (size_t d = 0; d < dims; ++d) {
+        const int32_t size = __builtin_bit_cast(int32_t, values[d]) & INT32_MAX;
+        most = size > most ? size : most;
+    }
+    const float per_step = field_facts(Sums::bits).value_max / __builtin_bit_cast(float, most);
+    int32_t sum = 0;
+    size_t bytes = 0;
+    for (size_t first = 0; first < dims; first += kPart) {
+        const size_t size = dims - first < kPart ? dims - first : kPart;
+        alignas(16) int8_t rounded[kPart] = {};
+        for (size_t i = 0; i < size; ++i) {
+            // Adding a positive number first makes the conversion round to the nearest integer.
+            const int value = static_cast<int>(values[first + i] * per_step + 64.5F) - 64;
+            rounded[i] = static_cast<int8_t>(value);
+            sum += value;
+        }
+        for (size_t i = 0; i < size; i += kPerStep, bytes += kEntryStepBytes)
+            Sums::put_tables(rounded + i, tables + bytes * Sums::tables_per_byte);
+    }
+    const float step = 1 / per_step;
+    const double middle = ((1 << Sums::bits) - 1) / 2.0;
+    const auto offsets = static_cast<double>(Sums::offset_per_byte * bytes);
+    return {.compare = compare_batch<Lookup, Sums>,
+            .tables = tables,
+            .code_bytes = entry_code_bytes(dims, Sums::bits),
+            .step = step,
+            .per_sum = step / Sums::scale,
+            .shift = static_cast<float>(step * (middle * sum + offsets))};
+}
+
+template <class Lookup>
+EntryQuery entry_query(const float* values, uint32_t dims, uint32_t bits, uint8_t* tables) {
+    return bits == 1   ? query_with<Lookup, BitSums<Lookup>>(values, dims, tables)
+           : bits == 2 ? query_with<Lookup, FieldSums<Lookup, 2>>(values, dims, tables)
+                       : query_with<Lookup, FieldSums<Lookup, 4>>(values, dims, tables);
 }
 
 }  // namespace

@@ -5,6 +5,11 @@
 //   repeat(from, out)       fills a register with the same 16 bytes
 //   look_up(table, index)   replaces each byte of `index`, which is less than 16, by that byte of
 //   the table
+//   Products                a register with sums of at least 16 bits
+//   add_products(sums, a, b)   adds the products of the bytes, two to each sum of 16 bits. They
+//   stay
+//                           within their 16 bytes. `a` is less than 16, and `b` is signed
+//   widen(sums)             adds neighbouring sums to give Ints
 //   smaller, larger, add_odd   optional replacements for the plain code
 //   join(lanes, out)        fills a register with 16 bytes from each of these addresses
 //   signs(ints)             a bit for each negative number
@@ -18,6 +23,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <utility>
 
 namespace grape::vector::codes {
 namespace {
@@ -39,6 +45,19 @@ struct Lookup16 {
         return static_cast<uint32_t>(bits[0] | bits[1] | bits[2] | bits[3]);
     }
 };
+
+template <size_t half, class Numbers, size_t... place>
+[[gnu::always_inline]] inline Numbers zip(const Numbers& a, const Numbers& b,
+                                          std::index_sequence<place...> /*places*/) {
+    constexpr size_t kLane = 16 / sizeof(a[0]), kAll = sizeof...(place);
+    return __builtin_shufflevector(
+        a, b, (place / kLane * kLane + (half * kLane + place % kLane) / 2 + place % 2 * kAll)...);
+}
+// In each lane of 16 bytes: the numbers in one half of `a`, in turns with those of `b`.
+template <size_t half, class Numbers>
+[[gnu::always_inline]] inline Numbers zip(const Numbers& a, const Numbers& b) {
+    return zip<half>(a, b, std::make_index_sequence<sizeof(a) / sizeof(a[0])>());
+}
 
 // Return `b` if `a` is NaN. Only on x86 does the compiler find the instructions by itself.
 template <class Lookup, class Numbers>

@@ -31,6 +31,14 @@ struct Lookup {
     static uint32_t signs(const Ints& all) {
         return static_cast<uint32_t>(_mm256_movemask_ps(reinterpret_cast<__m256>(all)));
     }
+    using Products = __m256i;
+    static Products add_products(Products sums, Bytes a, Bytes b) {
+        return _mm256_add_epi16(
+            sums, _mm256_maddubs_epi16(reinterpret_cast<__m256i>(a), reinterpret_cast<__m256i>(b)));
+    }
+    static Ints widen(Products sums) {
+        return reinterpret_cast<Ints>(_mm256_madd_epi16(sums, _mm256_set1_epi16(1)));
+    }
     static void look_up(const Bytes& table, const Bytes& index, Bytes& out) {
         out = reinterpret_cast<Bytes>(_mm256_shuffle_epi8(reinterpret_cast<__m256i>(table),
                                                           reinterpret_cast<__m256i>(index)));

@@ -1,6 +1,5 @@
-// Packing: how the codes of a graph's nodes are stored. A code has one byte per dimension
-// (code_distance.h); packed codes are smaller and less exact. Distances between a query and packed
-// codes are estimates of the distances between the codes.
+// Packing: the size of the codes that searches of a graph compare. Without one, they have a byte
+// for each dimension (code_distance.h). With one, searches compare only sketches of that size.
 // Thread-safe: pure functions.
 #pragma once
 
@@ -18,8 +17,11 @@ enum class Packing : uint8_t {
     bits0_5 = 10,
 };
 
-inline bool has_bits(Packing packing) {
-    return (packing != Packing::none && packing <= Packing::bits4) || packing == Packing::bits0_5;
+// The bits for each two dimensions; 0 for `none` and for unknown values.
+inline uint32_t bits_of_two(Packing packing) {
+    if (packing == Packing::bits0_5) return 1;
+    constexpr uint32_t kBits[] = {0, 2, 3, 4, 8};
+    return packing <= Packing::bits4 ? kBits[static_cast<uint8_t>(packing)] : 0;
 }
 
 }  // namespace grape::vector::codes

@@ -44,67 +44,6 @@ void encode_values(const float* values, const float* centres, size_t size, float
     }
 }
 
-// Writes the four tables of 16 values.
-template <class Lookup>
-[[gnu::always_inline]] inline void put_tables(const uint8_t* values, uint8_t* tables) {
-    using Bytes = typename Lookup::Bytes;
-    Bytes all, place;
-    Lookup::repeat(values, all);
-    for (size_t i = 0; i < Lookup::width; ++i) place[i] = static_cast<uint8_t>(i);
-#pragma GCC unroll 4
-    for (uint8_t first = 0; first < 64; first += Lookup::width) {
-        Bytes sums = Bytes{} + kTableOffset;
-#pragma GCC unroll 4
-        for (uint8_t bit = 0; bit < 4; ++bit) {
-            Bytes value;
-            Lookup::look_up(all, (place + first) / 16 * 4 + bit, value);
-            sums += value & -(place >> bit & 1);
-        }
-        __builtin_memcpy(tables + first, &sums, sizeof(sums));
-    }
-}
-
-template <class Lookup, class ValueAt>
-[[gnu::always_inline]] inline int32_t tables_of(size_t dims, uint8_t* tables, ValueAt value_at) {
-    constexpr size_t kPart = 256;
-    int32_t sum = 0;
-    for (size_t first = 0; first < dims; first += kPart) {
-        const size_t size = dims - first < kPart ? dims - first : kPart;
-        alignas(16) uint8_t values[kPart] = {};
-        for (size_t i = 0; i < size; ++i) {
-            const int value = value_at(first + i);
-            values[i] = static_cast<uint8_t>(value);
-            sum += value;
-        }
-        for (size_t i = 0; i < size; i += 16) {
-            put_tables<Lookup>(values + i, tables + 4 * (first + i));
-        }
-    }
-    return sum;
-}
-
-// Adding a positive number first makes the conversion round to the nearest integer.
-template <class Lookup>
-int32_t make_tables(const uint8_t* code, size_t dims, float per_unit, uint8_t* tables) {
-    return tables_of<Lookup>(dims, tables, [=](size_t d) {
-        const float scaled = static_cast<float>(code[d] - kCodeOrigin) * per_unit;
-        return static_cast<int>(scaled + (kTableValueMax + 0.5F)) - kTableValueMax;
-    });
-}
-
-template <class Lookup>
-int32_t scale_to_tables(const float* values, size_t dims, float* per_step, uint8_t* tables) {
-    auto most = __builtin_bit_cast(int32_t, 1e-30F);  // bits have the order of the magnitudes
-    for (size_t d = 0; d < dims; ++d) {
-        const int32_t size = __builtin_bit_cast(int32_t, values[d]) & INT32_MAX;
-        most = size > most ? size : most;
-    }
-    const float factor = *per_step = kTableValueMax / __builtin_bit_cast(float, most);
-    return tables_of<Lookup>(dims, tables, [=](size_t d) {
-        return static_cast<int>(values[d] * factor + (kCodeOrigin + 0.5F)) - kCodeOrigin;
-    });
-}
-
 inline void subtract_floats(const float* values, const uint8_t* others, size_t size, float* out) {
     for (size_t i = 0; i < size; ++i) {
         float other = 0;

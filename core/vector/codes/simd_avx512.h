@@ -17,23 +17,10 @@ struct Avx512 {
     static constexpr size_t width = 64;
     static Bytes load(const uint8_t* from) { return _mm512_load_si512(from); }
     static Sums none() { return _mm512_setzero_si512(); }
-    using Products = __m512i;
-    static Bytes load_any(const uint8_t* from) { return _mm512_loadu_si512(from); }
-    template <int mask>
-    static Bytes field(Bytes bytes, int shift) {
-        return _mm512_and_si512(_mm512_srl_epi16(bytes, _mm_cvtsi32_si128(shift)),
-                                _mm512_set1_epi8(mask));
-    }
-    static Products no_products() { return _mm512_setzero_si512(); }
-    static Products add_products(Products sums, Bytes a, Bytes b) {
-        return _mm512_add_epi16(sums, _mm512_maddubs_epi16(a, b));
-    }
-    static Sums widen(Sums sums, Products products) {
-        return _mm512_add_epi32(sums, _mm512_madd_epi16(products, _mm512_set1_epi16(1)));
-    }
     static Sums add_squares(Sums sums, Bytes a, Bytes b) {
         const __m512i apart = _mm512_abs_epi8(_mm512_sub_epi8(a, b));
-        return widen(sums, _mm512_maddubs_epi16(apart, apart));
+        const __m512i pairs = _mm512_maddubs_epi16(apart, apart);
+        return _mm512_add_epi32(sums, _mm512_madd_epi16(pairs, _mm512_set1_epi16(1)));
     }
     static Sums add_differences(Sums sums, Bytes a, Bytes b) {
         return _mm512_add_epi32(sums, _mm512_sad_epu8(a, b));
@@ -72,6 +59,14 @@ struct WideLookup {
     }
     static uint32_t signs(const Ints& all) {
         return _mm512_cmplt_epi32_mask(reinterpret_cast<__m512i>(all), _mm512_setzero_si512());
+    }
+    using Products = __m512i;
+    static Products add_products(Products sums, Bytes a, Bytes b) {
+        return _mm512_add_epi16(
+            sums, _mm512_maddubs_epi16(reinterpret_cast<__m512i>(a), reinterpret_cast<__m512i>(b)));
+    }
+    static Ints widen(Products sums) {
+        return reinterpret_cast<Ints>(_mm512_madd_epi16(sums, _mm512_set1_epi16(1)));
     }
     static void look_up(const Bytes& table, const Bytes& index, Bytes& out) {
         out = reinterpret_cast<Bytes>(_mm512_shuffle_epi8(reinterpret_cast<__m512i>(table),

@@ -129,7 +129,7 @@ TEST_F(Tenants, new_points_are_listed_in_the_background) {
     const auto list_files = [&] {
         return std::ranges::count_if(graph_files(), [](const std::string& file) {
             const std::string bytes = storage::read_bytes(file);
-            const size_t footer = bytes.find("GCL1");
+            const size_t footer = bytes.find("GCL2");
             return footer != std::string::npos && bytes.at(footer + 28) != '\xFF';  // by tenant
         });
     };

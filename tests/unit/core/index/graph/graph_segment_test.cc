@@ -101,8 +101,8 @@ TEST(GraphSegment, tells_an_earlier_version_from_damage) {
     std::string content = files.content(section);
     for (uint32_t version = 0; version < 12; ++version) {
         base::store_le(content.data() + 4, version);
-        const Code other = version >= 4 && version < 9 ? Code::unsupported : Code::corrupt;
-        EXPECT_EQ(use(files, vectors, content, section.location), version == 9 ? Code::ok : other);
+        const Code other = version >= 4 && version < 10 ? Code::unsupported : Code::corrupt;
+        EXPECT_EQ(use(files, vectors, content, section.location), version == 10 ? Code::ok : other);
     }
 }
 

@@ -1,4 +1,4 @@
-// Graphs whose codes are packed.
+// Graphs whose searches compare only sketches.
 #include "tests/unit/core/index/graph/graph_tester.h"
 
 namespace grape::index::graph {
@@ -36,32 +36,10 @@ TEST(PackedGraph, finds_most_of_the_nearest) {
     }
 }
 
-// The share of a code's squared length that its signs explain. Half of the signs alone give 0.32.
-TEST(PackedGraph, half_a_bit_keeps_two_fifths_of_a_code) {
-    std::mt19937 random(1);
-    for (const size_t bytes : {64u, 384u, 1536u}) {
-        const packing::CodePacker packer(Packing::bits0_5, std::vector<uint8_t>(bytes, 64));
-        std::vector<uint8_t> code(bytes), packed(bytes);
-        std::vector<float> scratch;
-        double share = 0;
-        for (int round = 0; round < 100; ++round) {
-            for (uint8_t& each : code) each = static_cast<uint8_t>(random() % 128);
-            packer.pack(code.data(), packed.data(), scratch);
-            vector::codes::BitsHeader header;
-            std::memcpy(&header, packed.data(), sizeof(header));
-            share += header.squares / (header.factor * header.factor) / static_cast<double>(bytes);
-        }
-        EXPECT_NEAR(share / 100, 0.42, 0.02) << bytes;
-    }
-}
-
-TEST(PackedGraph, is_smaller) {
-    const size_t code_bytes = 1536;
-    const size_t sizes[] = {1536, 200, 296, 392, 776, 768, 384, 192, 96, 104, 104};
-    for (const Packing packing : kPackings) {
-        EXPECT_EQ(packing::CodePacker::packed_bytes(packing, code_bytes),
-                  sizes[static_cast<int>(packing)]);
-    }
+TEST(PackedGraph, has_the_bits_of_its_packing) {
+    const size_t sizes[] = {101, 197, 293, 389, 773};
+    for (size_t i = 0; i < std::size(kPackings); ++i)
+        EXPECT_EQ(SketchFormat::of(graph_shape(1536), kPackings[i]).bytes, sizes[i]);
 }
 
 void expect_equal(const GraphTester::Answer& a, const GraphTester::Answer& b) {
@@ -81,10 +59,7 @@ TEST(PackedGraph, every_placement_gives_the_same_answers) {
     std::vector<uint32_t> rows;
     for (uint32_t i = 0; i < 2000; i += 3) rows.push_back(TestVectors::row(i));
     GraphTester tester(vectors);
-    // The same links, with codes that are not packed.
-    BuiltGraph unpacked = build_graph(vectors, packed_by(Packing::bits1));
-    unpacked.packer.reset();
-    const auto plain = files.open(files.write(unpacked), vectors.shape);
+    const auto ignore = [](GraphQuery& asked) { asked.codes.ignore_packing = true; };
     for (const Packing packing : {Packing::bits1, Packing::bits1_5, Packing::bits0_5}) {
         const auto section = files.write(build_graph(vectors, packed_by(packing)), 100);
         const auto pinned = files.open(section, vectors.shape, Placement::pinned);
@@ -98,10 +73,10 @@ TEST(PackedGraph, every_placement_gives_the_same_answers) {
                     expect_equal(tester.search(*segment, query, 10, change),
                                  tester.search(*pinned, query, 10, change));
                 }
-                const auto ignore = [](GraphQuery& asked) { asked.codes.ignore_packing = true; };
                 expect_equal(tester.search(*segment, query, 10, ignore),
-                             tester.search(*plain, query, 10));
+                             tester.search(*pinned, query, 10, ignore));
             }
+            EXPECT_GE(tester.recall(*segment, 10, ignore), 0.99);
         }
     }
     std::filesystem::remove_all(folder);
@@ -112,7 +87,8 @@ TEST(PackedGraph, is_the_same_with_any_number_of_threads) {
     for (const Packing packing : {Packing::bits2, Packing::bits0_5}) {
         const BuiltGraph one = build_graph(vectors, packed_by(packing));
         const BuiltGraph three = build_graph(vectors, packed_by(packing, 3));
-        EXPECT_EQ(one.packer->parameters(), three.packer->parameters());
+        const size_t bytes = size_t{one.sketcher->format().bytes} * vectors.count();
+        EXPECT_TRUE(std::equal(one.sketches, one.sketches + bytes, three.sketches));
     }
 }
 

@@ -164,7 +164,6 @@ TEST(GraphBuilder, links_a_vector_to_both_clusters_next_to_it) {
     const TestVectors vectors = clusters_and_mixtures();
     GraphBuildOptions options;
     options.ef = 30;
-    options.packing = vector::codes::Packing::bits4;  // no further links
     const BuiltGraph graph = build_graph(vectors, options);
     const auto index_of = [&](uint32_t node) {
         return TestVectors::index(graph.entries[node].row);

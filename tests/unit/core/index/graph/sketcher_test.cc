@@ -12,9 +12,9 @@ struct Errors {
     double mean = 0, deviation = 0;  // in the deviations that SketchQuery states
 };
 
-Errors errors_of(const GraphShape& shape) {
+Errors errors_of(const GraphShape& shape, vector::codes::Packing packing) {
     const TestVectors vectors = make_vectors(shape, 600, shape.dim, 20);
-    const BuiltGraph graph = build_graph(vectors, {.ef = 10});
+    const BuiltGraph graph = build_graph(vectors, {.ef = 10, .packing = packing});
     const auto kernel = vector::codes::code_distances(shape.measure());
     AlignedBytes code(shape.code_bytes());
     std::vector<float> encoded(shape.dim), scratch;
@@ -34,8 +34,7 @@ Errors errors_of(const GraphShape& shape) {
         nodes.erase(std::next(nodes.begin(), 20), nodes.end());
         for (const auto& [distance, node] : nodes) {
             query.set_margin(0, distance);
-            query.sketches()[0] = graph.sketch(node);
-            query.estimate(1, 0);
+            query.estimate({graph.sketches, graph.sketcher->format().bytes, &node, 1}, 0);
             const double error = (query.estimate_of(0) - static_cast<float>(distance)) /
                                  query.deviation_of(graph.sketch(node));
             sum += error;
@@ -48,9 +47,18 @@ Errors errors_of(const GraphShape& shape) {
 
 TEST(Sketches, estimate_near_nodes_as_well_as_they_say) {
     for (const Distance distance : {Distance::cosine, Distance::dot, Distance::euclid}) {
-        for (const uint32_t dim : {32u, 100u, 224u, 225u, 640u, 1100u}) {
-            SCOPED_TRACE(base::cat(dim, " ", static_cast<int>(distance)));
-            const Errors errors = errors_of(graph_shape(dim, distance));
+        using enum vector::codes::Packing;
+        for (const auto& [dim, packing] : {std::pair(32u, none),
+                                           {100, none},
+                                           {224, none},
+                                           {225, none},
+                                           {640, none},
+                                           {1100, none},
+                                           {100, bits0_5},
+                                           {300, bits1_5},
+                                           {70, bits4}}) {
+            SCOPED_TRACE(base::cat(dim, " ", static_cast<int>(distance), " ", int(packing)));
+            const Errors errors = errors_of(graph_shape(dim, distance), packing);
             EXPECT_LT(std::fabs(errors.mean), 0.5);
             EXPECT_LT(errors.deviation, 1.3);
             EXPECT_GT(errors.deviation, 0.4);
@@ -60,40 +68,50 @@ TEST(Sketches, estimate_near_nodes_as_well_as_they_say) {
 
 TEST(Sketches, take_at_most_two_lines_of_the_cache) {
     for (uint32_t dim = 1; dim <= 5000; ++dim) {
-        const size_t bytes = SketchFormat::of(graph_shape(dim)).bytes();
+        const size_t bytes = SketchFormat::of(graph_shape(dim)).bytes;
         ASSERT_EQ(bytes == 0, dim < 32);
         ASSERT_LE(bytes, dim <= 640 ? 64u : 128u) << dim;
     }
-    EXPECT_EQ(SketchFormat::of(graph_shape(100, Distance::manhattan)).bytes(), 0u);
+    EXPECT_EQ(SketchFormat::of(graph_shape(100, Distance::manhattan)).bytes, 0u);
 }
 
 TEST(Frontier, gives_all_nodes_below_the_limit_about_in_order) {
     std::mt19937_64 random(1);
     Frontier frontier;
+    std::array<float, Frontier::batch_size> estimates{};
     for (int round = 0; round < 50; ++round) {
         frontier.clear();
         const auto draw = [&] { return std::exp2(static_cast<float>(random() % 3000) / 100); };
-        const float limit = draw();
-        std::multiset<float> left;
-        for (uint32_t node = 0; node < 600 || !left.empty(); ++node) {
-            if (node < 600 && random() % 3 != 0) {
-                const float estimate = draw();
-                frontier.add(estimate, node);
-                if (estimate < limit) left.insert(estimate);
+        const float limit = draw() * 1.003F;
+        std::vector<float> all;  // by node
+        std::set<std::pair<float, uint32_t>> left;
+        while (all.size() < 600 || !left.empty()) {
+            if (all.size() < 600 && random() % 8 == 0) {
+                std::ranges::generate(estimates, draw);
+                std::vector<uint32_t> nodes(1 + random() % estimates.size());
+                for (size_t i = 0; i < nodes.size(); ++i) {
+                    nodes[i] = static_cast<uint32_t>(all.size());
+                    all.push_back(estimates[i]);
+                    if (estimates[i] < limit) left.emplace(estimates[i], nodes[i]);
+                }
+                frontier.add(estimates.data(), nodes);
                 continue;
             }
-            const Frontier::Entry* const entry = frontier.take(limit);
-            ASSERT_EQ(entry == nullptr, left.empty());
-            if (entry == nullptr) continue;
-            ASSERT_LE(entry->estimate, *left.begin() * 1.008F);
-            ASSERT_FALSE(left.extract(entry->estimate).empty());
+            const auto [estimate, node] = frontier.take(limit);
+            ASSERT_EQ(node == kNoNode, left.empty());
+            if (node == kNoNode) continue;
+            ASSERT_NEAR(estimate / all[node], 1, 1e-5);
+            ASSERT_LE(estimate, left.begin()->first * 1.008F);
+            ASSERT_EQ(left.erase({all[node], node}), 1u);
         }
-        EXPECT_EQ(frontier.take(limit), nullptr);
+        EXPECT_EQ(frontier.take(limit).node, kNoNode);
     }
     for (const float odd : {NAN, -1.0F, HUGE_VALF}) {
         frontier.clear();
-        frontier.add(odd, 7);
-        EXPECT_EQ(frontier.take(HUGE_VALF)->node, 7u);
+        estimates[0] = odd;
+        frontier.add(estimates.data(), std::array{7u});
+        EXPECT_EQ(frontier.take(HUGE_VALF).node, 7u);
+        EXPECT_EQ(frontier.take(HUGE_VALF).node, kNoNode);
     }
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstring>
 #include <random>
 #include <vector>
 
@@ -39,37 +40,14 @@ TEST(SearchKernels, encode_values_in_the_same_way) {
     }
 }
 
-TEST(SearchKernels, make_tables_with_all_sums_of_four_values) {
-    std::mt19937_64 random(2);
-    for (const uint32_t dims : {1u, 16u, 100u, 256u, 784u}) {
-        std::vector<int> values(size_t{8} * field_groups(dims));
-        std::vector<uint8_t> code, wanted(4 * values.size(), kTableOffset);
-        std::vector<float> floats, centre;
-        int sum = 0;
-        for (uint32_t d = 0; d < dims; ++d) {
-            sum += values[d] = static_cast<int>(d == 0 ? 0 : random() % 31) - kTableValueMax;
-            centre.push_back(static_cast<float>(random() % 100));
-            floats.push_back(centre[d] + static_cast<float>(2 * values[d]));
-            code.push_back(static_cast<uint8_t>(kCodeOrigin + 4 * values[d]));
-        }
-        for (size_t i = 0; i < 4 * wanted.size(); ++i) {
-            const size_t at = i / 4, bit = i % 4;
-            if ((at >> bit & 1) == 0) continue;
-            wanted[at] = static_cast<uint8_t>(wanted[at] + values[at / 16 * 4 + bit]);
-        }
-        for (const SearchKernels* kernels : all_search_kernels()) {
-            std::vector<uint8_t> tables(wanted.size());
-            EXPECT_EQ(kernels->make_tables(code.data(), dims, 0.25F, tables.data()), sum);
-            EXPECT_EQ(tables, wanted) << dims;
-            std::vector<float> rest(dims);
-            kernels->subtract(floats.data(), reinterpret_cast<const uint8_t*>(centre.data()), dims,
-                              rest.data());
-            float per_step = 0;
-            std::ranges::fill(tables, 0);
-            EXPECT_EQ(kernels->scale_to_tables(rest.data(), dims, &per_step, tables.data()), sum);
-            EXPECT_EQ(per_step, 0.5F);
-            EXPECT_EQ(tables, wanted) << dims;
-        }
+TEST(SearchKernels, subtract_floats_without_alignment) {
+    const float values[] = {5, 7, 9}, others[] = {1, 2, 3};
+    uint8_t bytes[sizeof(others) + 1];
+    std::memcpy(bytes + 1, others, sizeof(others));
+    for (const SearchKernels* kernels : all_search_kernels()) {
+        std::vector<float> rest(3);
+        kernels->subtract(values, bytes + 1, rest.size(), rest.data());
+        EXPECT_EQ(rest, (std::vector<float>{4, 5, 6}));
     }
 }
 

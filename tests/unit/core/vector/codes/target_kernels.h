@@ -2,25 +2,14 @@
 // support the target, or if there is no such kernel. Thread-safe: pure functions.
 #pragma once
 
-#include "core/vector/codes/packed_bits.h"
+#include "core/vector/codes/code_distance.h"
 
 namespace grape::vector::codes {
 
-// The first kernel of a table has the number 1.
-template <typename Kernel, size_t size>
-Kernel kernel_for(CodeTarget target, Kernel (CodeKernels::*table)[size], size_t number) {
-    const CodeKernels* const kernels = code_kernels_for(target);
-    return kernels == nullptr || number == 0 || number > size ? nullptr
-                                                              : (kernels->*table)[number - 1];
-}
-
 inline CodeDistances code_distances_for(CodeTarget target, CodeMeasure measure) {
-    return kernel_for(target, &CodeKernels::of, static_cast<size_t>(measure));
-}
-
-inline CodeDistances bits_distances_for(CodeTarget target, Packing packing) {
-    return kernel_for(target, &CodeKernels::bits,
-                      packing == Packing::bits0_5 ? 5 : static_cast<size_t>(packing));
+    const CodeKernels* const kernels = code_kernels_for(target);
+    const size_t place = static_cast<size_t>(measure) - 1;
+    return kernels == nullptr || place >= 2 ? nullptr : kernels->of[place];
 }
 
 inline Hadamard hadamard_kernel_for(CodeTarget target) {
