@@ -7,8 +7,7 @@
 #include "core/index/cells/selection.h"
 #include "core/index/cells/token_search.h"
 #include "core/index/cells/walk.h"
-#include "fuzz/target.h"
-#include "storage/blobs/blob_store.h"
+#include "fuzz/blob_of.h"
 
 namespace grape::index {
 namespace {
@@ -32,34 +31,28 @@ class Files {
         for (const auto kind : {vector::VectorKind::dense, vector::VectorKind::multi}) {
             const VectorShape shape{1, kind, kShape.datatype, kDim};
             const size_t size = kind == vector::VectorKind::dense ? kDim : 2 * kDim;
-            SectionLocation location;
-            const auto blob = write([&](storage::BlobWriter& out) {
-                location = *write_section(out, shape, entries, {}, [&](uint32_t row) {
+            const auto blob = fuzz::blob_from([&](storage::BlobWriter& out) {
+                return write_section(out, shape, entries, {}, [&](uint32_t row) {
                     return base::Result(bytes_of(&values_[row * size], size));
                 });
             });
+            const SectionLocation location{0, blob->content_bytes()};
             segments_.push_back({*VectorFile::open(blob, location, shape, 1), kRows, {}});
-            keep(write([&](storage::BlobWriter& out) { write_partitions(out); }));
+            contents.push_back(
+                fuzz::content_of([&](storage::BlobWriter& out) { return write_partitions(out); }));
         }
         std::vector<uint32_t> rows(kRows);
         std::iota(rows.begin(), rows.end(), 0u);
-        keep(write([&](storage::BlobWriter& out) {
+        contents.push_back(fuzz::content_of([&](storage::BlobWriter& out) {
             cells::CellBuilder builder(kShape, false, find(0), {16u << 20});
             cells::CellWriter writer = builder.writer(out);
             fuzz_check(builder.add_tenant(writer, std::span(rows).first(300), 64).ok() &&
-                       builder.add_tenant(writer, std::span(rows).subspan(300), 64).ok() &&
-                       writer.finish(1, {.field = 0, .version = 1}).ok());
+                       builder.add_tenant(writer, std::span(rows).subspan(300), 64).ok());
+            return writer.finish(1, {.field = 0, .version = 1});
         }));
     }
     static base::Bytes bytes_of(const float* values, size_t count) {
         return {reinterpret_cast<const uint8_t*>(values), count * sizeof(float)};
-    }
-    static std::shared_ptr<storage::Blob> write(
-        const std::function<void(storage::BlobWriter&)>& fill) {
-        const auto blobs = storage::blobs::make_memory_blob_store();
-        const auto out = blobs->create(1, storage::BlobKind::graph).value();
-        fill(*out);
-        return *blobs->open(*out->finish(), storage::BlobKind::graph, storage::Placement::pinned);
     }
     cells::FindPlace find(size_t kind) const {
         return [data = segments_[kind].data.get()](const cells::Estimate& entry) {
@@ -73,7 +66,7 @@ class Files {
 
   private:
     // Of the last segment.
-    void write_partitions(storage::BlobWriter& out) const {
+    base::Status write_partitions(storage::BlobWriter& out) const {
         const size_t kind = segments_.size() - 1;
         field::RowBitset all(kRows);
         all.set_all();
@@ -86,10 +79,8 @@ class Files {
             all, kind + 1, kind == 0 ? cells::CellUse::walks_with_copies : cells::CellUse::walks);
         const cells::CellFacts facts{
             .version = 1, .entries = plan.entries, .multi_vectors = kind == 0 ? 0 : kRows};
-        fuzz_check(builder.write(writer, plan, places).ok() && writer.finish(1, facts, all).ok());
-    }
-    void keep(const std::shared_ptr<storage::Blob>& blob) {
-        contents.emplace_back(base::as_text(blob->read(0, blob->content_bytes())->bytes()));
+        GRAPE_TRY(builder.write(writer, plan, places));
+        return writer.finish(1, facts, all);
     }
 
     std::vector<float> values_;
@@ -134,10 +125,7 @@ void try_input(const uint8_t* data, size_t size) {
     }
     const RowsAscending order;
     TopK top(10, order);
-    const auto fill = [&](storage::BlobWriter& out) {
-        fuzz_check(out.append(base::as_bytes(content)).ok());
-    };
-    const base::Status searched = search(files, Files::write(fill), top);
+    const base::Status searched = search(files, fuzz::blob_of(content), top);
     // A changed magic can be that of an earlier version.
     fuzz_check(searched.ok() || searched.code() == base::Code::corrupt ||
                searched.code() == base::Code::unsupported);

@@ -5,8 +5,7 @@
 
 #include "core/index/graph/graph_builder.h"
 #include "core/index/graph/graph_search.h"
-#include "fuzz/target.h"
-#include "storage/blobs/blob_store.h"
+#include "fuzz/blob_of.h"
 
 namespace grape::index::graph {
 namespace {
@@ -24,14 +23,6 @@ std::vector<float> graph_values() {
     return out;
 }
 
-template <typename Fill>
-std::shared_ptr<storage::Blob> blob_of(const Fill& fill) {
-    const auto blobs = storage::blobs::make_memory_blob_store();
-    const auto out = blobs->create(1, storage::BlobKind::graph).value();
-    fuzz_check(fill(*out).ok());
-    return *blobs->open(*out->finish(), storage::BlobKind::graph, storage::Placement::pinned);
-}
-
 ValidGraph make_graph(vector::Distance distance, vector::codes::Packing packing) {
     const GraphShape shape{1, vector::Datatype::f32, distance, kGraphDim};
     const std::vector<float> values = graph_values();
@@ -43,15 +34,15 @@ ValidGraph make_graph(vector::Distance distance, vector::codes::Packing packing)
     };
     const auto builder = GraphBuilder::create(shape, {.packing = packing}, entries, read).value();
     fuzz_check(builder->run().ok());
-    const auto blob = blob_of(
-        [&](storage::BlobWriter& out) { return write_graph_section(out, builder->take()); });
-    return {shape, std::string(base::as_text(blob->read(0, blob->content_bytes())->bytes()))};
+    return {shape, fuzz::content_of([&](storage::BlobWriter& out) {
+                return write_graph_section(out, builder->take());
+            })};
 }
 
 base::Status search_graph(const GraphShape& shape, const std::string& content, TopK& top) {
     static const std::vector<float> values = graph_values();
-    const auto fill = [&](storage::BlobWriter& out) { return out.append(base::as_bytes(content)); };
-    GRAPE_ASSIGN(const auto graph, GraphSegment::open(blob_of(fill), {0, content.size()}, shape));
+    GRAPE_ASSIGN(const auto graph,
+                 GraphSegment::open(fuzz::blob_of(content), {0, content.size()}, shape));
     static_cast<void>(graph->verify());
     GraphQuery query;
     query.query = &values[7];
@@ -68,7 +59,8 @@ void try_graph(const uint8_t* data, size_t size) {
     using enum vector::codes::Packing;
     static const std::array graphs = {make_graph(vector::Distance::euclid, none),
                                       make_graph(vector::Distance::dot, none),
-                                      make_graph(vector::Distance::euclid, bits1)};
+                                      make_graph(vector::Distance::euclid, bits1),
+                                      make_graph(vector::Distance::manhattan, bits4)};
     auto [shape, content] = graphs[data[0] % graphs.size()];
     for (size_t at = 1; at + 3 <= size; at += 3)
         content[base::load_le<uint16_t>(data + at) % content.size()] =

@@ -14,6 +14,7 @@ fuzz_targets = {
   'fuzz_payload_file': core_dep,
   'fuzz_point_id': core_dep,
   'fuzz_rest': core_dep,
+  'fuzz_vector_section': core_dep,
 }
 if has_archives
   fuzz_targets += {'fuzz_archive': core_dep}
