@@ -6,6 +6,7 @@ A set whose files exist is not made again. docs/benchmarks.md describes the sets
 import argparse
 import functools
 import gzip
+import hashlib
 import io
 import json
 import math
@@ -35,7 +36,8 @@ Contents = tuple[Array | bytes, ...]
 WORDNET = Path("/usr/share/wordnet")
 FASHION = Path("/usr/share/datasets/fashion-mnist")
 IDX_HEADER_BYTES = 16
-TOKENS_PER_BATCH = 640
+TOKENS_PER_BATCH, TEXTS_PER_PART = 640, 25_000
+PARTS = Path("build/embedded")
 
 
 def images(name: str) -> Array:
@@ -73,20 +75,31 @@ def all_sentences() -> list[str]:
 
 
 def mean_of_tokens(name: str, texts: list[str], model: Callable[[Array], Array]) -> Array:
-    """Returns a unit vector for each text. A batch has texts of one length, so that no time goes into padding."""
+    """Returns a unit vector for each text. This takes hours, so a later run takes over the finished parts."""
     tokenizer = AutoTokenizer.from_pretrained(name)
-    vectors: dict[int, Array] = {}
-    for first in range(0, len(texts), 50_000):
-        tokens = tokenizer(texts[first:first + 50_000], truncation=True).input_ids
+
+    def embed(some: list[str]) -> Array:
+        """A batch has texts of one length, so that no time goes into padding."""
+        tokens, vectors = tokenizer(some, truncation=True).input_ids, dict[int, Array]()
         lengths = numpy.array([len(each) for each in tokens])
         for length in numpy.unique(lengths):
             rows = numpy.flatnonzero(lengths == length)
             for batch in numpy.array_split(rows, math.ceil(len(rows) * length / TOKENS_PER_BATCH)):
                 means = model(numpy.array([tokens[row] for row in batch], numpy.int64)).mean(axis=1)
                 means /= numpy.linalg.norm(means, axis=1, keepdims=True)
-                vectors.update(zip(first + batch, means.astype(numpy.float16), strict=True))
-        print(f"{len(vectors):,} of {len(texts):,}", file=sys.stderr, flush=True)
-    return numpy.array([vectors[row] for row in range(len(texts))])
+                vectors.update(zip(batch, means.astype(numpy.float16), strict=True))
+        return numpy.array([vectors[row] for row in range(len(some))])
+
+    PARTS.mkdir(parents=True, exist_ok=True)
+    parts = []
+    for first in range(0, len(texts), TEXTS_PER_PART):
+        some = texts[first:first + TEXTS_PER_PART]
+        path = PARTS / f"{hashlib.sha256(json.dumps([name, some]).encode()).hexdigest()[:16]}.npy"
+        if not path.exists():
+            save(path, embed(some))
+        parts.append(numpy.load(path))
+        print(f"{first + len(some):,} of {len(texts):,}", file=sys.stderr, flush=True)
+    return numpy.vstack(parts)
 
 
 def mpnet() -> Contents:
