@@ -42,6 +42,7 @@ base::Result<MemoryPlan> MemoryPlan::make(uint64_t memory_bytes_max, snapshot::S
     at_most(sizes.unflushed_bytes_max, 2 * part);
     at_most(sizes.flush_vector_bytes, part);
     at_most(sizes.flush_row_bytes, part);
+    at_most(sizes.flush_row_bytes_max, part);
     at_most(sizes.small_shard_bytes, part / 4);
     at_most(sizes.batch_bytes, part / 2);
     at_most(sizes.transaction_bytes_max, part);

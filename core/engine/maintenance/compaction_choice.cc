@@ -138,7 +138,13 @@ bool wants_flush(const snapshot::Sizes& sizes, const snapshot::ShardState& state
         std::ranges::any_of(state.vectors, is_slowed)) {
         return true;
     }
-    if (row_bytes >= sizes.flush_row_bytes) return true;
+    // After scattered changes, a flush writes all rows again. So a large table waits for more.
+    constexpr uint64_t kBytesPerRow = 4;
+    const uint64_t of_table = std::min(kBytesPerRow * state.rows.high(), sizes.flush_row_bytes_max);
+    if (row_bytes >= std::max(sizes.flush_row_bytes, of_table) ||
+        state.unflushed_field_bytes() >= sizes.flush_row_bytes) {
+        return true;
+    }
     if (is_mostly_dead(sizes, state)) return true;
     // Each flush writes a row file, so the row files of this shard were damaged.
     if (state.row_files == nullptr && state.file_vector_bytes() != 0) return true;

@@ -47,36 +47,45 @@ uint32_t column_count(size_t vectors) {
 // is arbitrary.
 class ColumnValues {
   public:
-    void add(uint32_t place, uint64_t value) { values_.emplace_back(place, value); }
+    void clear() { size_ = 0; }
+    void add(uint32_t place, uint64_t value) {
+        places_[size_] = static_cast<uint16_t>(place);
+        values_[size_++] = value;
+    }
     // The narrower one of the two ways to store them.
     RowFile::Column fit() const {
-        RowFile::Column best;
-        for (uint8_t counts = 0; counts < 2 && !values_.empty(); ++counts) {
-            uint64_t least = UINT64_MAX, most = 0;
-            for (const auto& [place, value] : values_) {
-                const uint64_t shifted = value + uint64_t{kRowChunk - place} * counts;
-                least = std::min(least, shifted);
-                most = std::max(most, shifted);
-            }
-            const auto width = static_cast<uint8_t>((std::bit_width(most - least) + 7) / 8);
-            if (counts == 0 || width < best.width) {
-                best = {least - uint64_t{kRowChunk} * counts, 0, width, counts};
-            }
-        }
-        return best;
+        if (size_ == 0) return {};
+        const RowFile::Column plain = fit_with<0>();
+        const RowFile::Column counted = plain.width == 0 ? plain : fit_with<1>();
+        return counted.width < plain.width ? counted : plain;
     }
-    void write(const RowFile::Column& column, size_t record_bytes, char* records) const {
-        for (const auto& [place, value] : values_) {
-            uint64_t field = value - column.base - uint64_t{place} * column.counts;
-            char* const end = records + place * record_bytes + column.end;
-            for (char* at = end - column.width; at != end; field >>= 8) {
-                *at++ = static_cast<char>(field);
+    void write(RowFile::Column column, size_t record_bytes, char* records) const {
+        for (size_t byte = 0, size = size_; byte < column.width; ++byte) {
+            char* const first = records + column.end - column.width + byte;
+            for (size_t i = 0; i < size; ++i) {
+                const uint64_t place = places_[i];
+                first[place * record_bytes] = static_cast<char>(
+                    (values_[i] - column.base - place * column.counts) >> 8 * byte);
             }
         }
     }
 
   private:
-    std::vector<std::pair<uint32_t, uint64_t>> values_;
+    template <uint8_t counts>
+    RowFile::Column fit_with() const {
+        uint64_t least = UINT64_MAX, most = 0;
+        for (size_t i = 0; i < size_; ++i) {
+            const uint64_t shifted = values_[i] + uint64_t{kRowChunk - places_[i]} * counts;
+            least = std::min(least, shifted);
+            most = std::max(most, shifted);
+        }
+        const auto width = static_cast<uint8_t>((std::bit_width(most - least) + 7) / 8);
+        return {least - uint64_t{kRowChunk} * counts, 0, width, counts};
+    }
+
+    std::array<uint64_t, kRowChunk> values_;
+    std::array<uint16_t, kRowChunk> places_;
+    uint32_t size_ = 0;
 };
 
 void add_row(const RowLeaf& leaf, uint32_t slot, uint32_t place, std::span<ColumnValues> columns,
@@ -105,40 +114,70 @@ void add_row(const RowLeaf& leaf, uint32_t slot, uint32_t place, std::span<Colum
     }
 }
 
-struct EncodedChunk {
-    std::string numbers, strings;
-    uint32_t rows = 0;
+// Encodes one chunk after the other.
+class ChunkEncoder {
+  public:
+    explicit ChunkEncoder(const RowTable& table)
+        : table_(table),
+          count_(column_count(table.vectors())),
+          values_(std::make_unique_for_overwrite<ColumnValues[]>(count_)) {}
+
+    // Omits deleted rows at the end of a chunk, so that a chunk without points takes only its
+    // directory entry.
+    void gather(uint32_t chunk);
+    uint32_t rows() const { return rows_; }
+    const std::string& strings() const { return strings_; }
+    // The descriptions of the columns, and the records.
+    size_t number_bytes() const {
+        return rows_ == 0 ? 0 : count_ * (sizeof(uint64_t) + 1) + size_t{rows_} * record_bytes();
+    }
+    std::string numbers() const;
+
+  private:
+    size_t record_bytes() const { return columns_.back().end; }
+
+    const RowTable& table_;
+    const size_t count_;
+    const std::unique_ptr<ColumnValues[]> values_;
+    std::vector<RowFile::Column> columns_;
+    std::string strings_;
+    uint32_t rows_ = 0;
 };
 
-// Omits deleted rows at the end of a chunk, so that a chunk without points takes only its directory
-// entry.
-EncodedChunk encode_chunk(const RowTable& table, uint32_t chunk) {
-    EncodedChunk out;
-    std::vector<ColumnValues> values(column_count(table.vectors()));
+void ChunkEncoder::gather(uint32_t chunk) {
+    const std::span values(values_.get(), count_);
+    for (ColumnValues& each : values) each.clear();
+    strings_.clear();
+    rows_ = 0;
     const uint32_t first = chunk * kRowChunk;
-    const uint32_t count = std::min(table.high() - std::min(table.high(), first), kRowChunk);
+    const uint32_t count = std::min(table_.high() - std::min(table_.high(), first), kRowChunk);
     for (uint32_t start = 0; start < count; start += RowLeaf::kRows) {
-        const RowLeaf leaf = table.leaf((first + start) / RowLeaf::kRows);
+        const RowLeaf leaf = table_.leaf((first + start) / RowLeaf::kRows);
         for (uint64_t left = leaf.alive; left != 0; left &= left - 1) {
             const auto slot = static_cast<uint32_t>(std::countr_zero(left));
-            for (; out.rows < start + slot; ++out.rows) values[kIdKind].add(out.rows, 0);
-            add_row(leaf, slot, out.rows++, values, out.strings);
+            for (; rows_ < start + slot; ++rows_) values[kIdKind].add(rows_, 0);
+            add_row(leaf, slot, rows_++, values, strings_);
         }
     }
-    if (out.rows == 0) return out;
-    std::vector<RowFile::Column> columns;
-    uint16_t record_bytes = 0;
+    columns_.clear();
+    uint16_t end = 0;
     for (const ColumnValues& each : values) {
-        RowFile::Column& column = columns.emplace_back(each.fit());
-        column.end = record_bytes = static_cast<uint16_t>(record_bytes + column.width);
-        base::append_le(out.numbers, column.base);
-        out.numbers.push_back(static_cast<char>(column.width + kCounts * column.counts));
+        RowFile::Column& column = columns_.emplace_back(each.fit());
+        column.end = end = static_cast<uint16_t>(end + column.width);
     }
-    const size_t records_at = out.numbers.size();
-    out.numbers.resize(records_at + size_t{out.rows} * record_bytes);
-    for (size_t i = 0; i < columns.size(); ++i) {
-        values[i].write(columns[i], record_bytes, out.numbers.data() + records_at);
+}
+
+std::string ChunkEncoder::numbers() const {
+    std::string out;
+    if (rows_ == 0) return out;
+    for (const RowFile::Column& column : columns_) {
+        base::append_le(out, column.base);
+        out.push_back(static_cast<char>(column.width + kCounts * column.counts));
     }
+    const size_t records_at = out.size();
+    out.resize(number_bytes());
+    for (size_t i = 0; i < count_; ++i)
+        values_[i].write(columns_[i], record_bytes(), out.data() + records_at);
     return out;
 }
 
@@ -182,7 +221,7 @@ bool has_sound_ids(const RowFile::Chunk& chunk) {
 
 }  // namespace
 
-// The directory comes first and contains the size of each chunk. Each chunk is therefore encoded
+// The directory comes first and contains the size of each chunk. Each chunk is therefore gathered
 // twice, rather than keeping all encoded chunks in memory.
 Status write_row_file(storage::BlobWriter& out, const RowTable& table,
                       const std::vector<uint32_t>& vector_ids,
@@ -197,20 +236,21 @@ Status write_row_file(storage::BlobWriter& out, const RowTable& table,
     for (const uint32_t id : vector_ids) base::append_le(head, id);
     head.resize(align_up(head.size()), '\0');
     uint64_t offset = head.size() + kChunkEntryBytes * chunks.size();
+    ChunkEncoder encoder(table);
     for (const uint32_t chunk : chunks) {
-        const EncodedChunk encoded = encode_chunk(table, chunk);
+        encoder.gather(chunk);
         base::append_le(head, chunk);
-        base::append_le(head, encoded.rows);
+        base::append_le(head, encoder.rows());
         base::append_le(head, offset);
-        base::append_le(head, static_cast<uint32_t>(encoded.strings.size()));
+        base::append_le(head, static_cast<uint32_t>(encoder.strings().size()));
         base::append_le(head, uint32_t{0});
-        offset += align_up(encoded.numbers.size() + encoded.strings.size());
+        offset += align_up(encoder.number_bytes() + encoder.strings().size());
     }
     GRAPE_TRY(out.append(base::as_bytes(head)));
     for (const uint32_t chunk : chunks) {
-        const EncodedChunk encoded = encode_chunk(table, chunk);
-        GRAPE_TRY(out.append(base::as_bytes(encoded.numbers)));
-        GRAPE_TRY(out.append(base::as_bytes(encoded.strings)));
+        encoder.gather(chunk);
+        GRAPE_TRY(out.append(base::as_bytes(encoder.numbers())));
+        GRAPE_TRY(out.append(base::as_bytes(encoder.strings())));
         GRAPE_TRY(out.align(kAlignment));
     }
     return {};
@@ -298,6 +338,13 @@ struct RowFiles::Record {
     [[gnu::always_inline]] uint64_t operator[](uint32_t column) const {
         return part == nullptr ? 0 : part->columns[column].at(bytes, place);
     }
+    [[gnu::always_inline]] payload::PointId id() const;
+    [[gnu::always_inline]] Location location(uint32_t vector) const {
+        const uint32_t column = part == nullptr ? 0 : part->segment_columns[vector];
+        const auto segment = column == 0 ? 0 : static_cast<uint32_t>((*this)[column]);
+        return segment == 0 ? Location()
+                            : Location{segment, static_cast<uint32_t>((*this)[column + 1])};
+    }
 };
 
 [[gnu::always_inline]] inline RowFiles::Record RowFiles::record(uint32_t row) const {
@@ -312,8 +359,8 @@ bool RowFiles::alive(uint32_t row) const {
     return record(row).part != nullptr;
 }
 
-payload::PointId RowFiles::id(uint32_t row) const {
-    const Record found = record(row);
+inline payload::PointId RowFiles::Record::id() const {
+    const Record& found = *this;
     if (found.part == nullptr) return {};
     const auto kind = static_cast<IdKind>(found[kIdKind]);
     if (kind == IdKind::number) return payload::PointId::number(found[kIdHigh]);
@@ -328,6 +375,10 @@ payload::PointId RowFiles::id(uint32_t row) const {
     return id.ok() ? std::move(id).value() : payload::PointId();
 }
 
+payload::PointId RowFiles::id(uint32_t row) const {
+    return record(row).id();
+}
+
 uint64_t RowFiles::version(uint32_t row) const {
     return record(row)[kRowVersion];
 }
@@ -337,10 +388,7 @@ uint64_t RowFiles::payload_version(uint32_t row) const {
 }
 
 Location RowFiles::location(uint32_t row, uint32_t vector) const {
-    const Record found = record(row);
-    const uint32_t column = found.part == nullptr ? 0 : found.part->segment_columns[vector];
-    const auto segment = column == 0 ? 0 : static_cast<uint32_t>(found[column]);
-    return segment == 0 ? Location() : Location{segment, static_cast<uint32_t>(found[column + 1])};
+    return record(row).location(vector);
 }
 
 uint32_t RowFiles::run_length(uint32_t row, uint32_t vector) const {
@@ -354,17 +402,16 @@ uint32_t RowFiles::run_length(uint32_t row, uint32_t vector) const {
 }
 
 void RowFiles::fill(uint32_t leaf, RowLeaf& out) const {
+    const auto vectors = static_cast<uint32_t>(out.locations.size() / RowLeaf::kRows);
     for (uint32_t slot = 0; slot < RowLeaf::kRows; ++slot) {
-        const uint32_t row = leaf * RowLeaf::kRows + slot;
-        if (!alive(row)) continue;
+        const Record found = record(leaf * RowLeaf::kRows + slot);
+        if (found.part == nullptr) continue;
         out.alive |= uint64_t{1} << slot;
-        out.ids[slot] = id(row);
-        out.versions[slot] = version(row);
-        out.payload_versions[slot] = payload_version(row);
-        const auto vectors = static_cast<uint32_t>(out.locations.size() / RowLeaf::kRows);
-        for (uint32_t vector = 0; vector < vectors; ++vector) {
-            out.locations[size_t{slot} * vectors + vector] = location(row, vector);
-        }
+        out.ids[slot] = found.id();
+        out.versions[slot] = found[kRowVersion];
+        out.payload_versions[slot] = found[kPayloadVersion];
+        for (uint32_t vector = 0; vector < vectors; ++vector)
+            out.locations[size_t{slot} * vectors + vector] = found.location(vector);
     }
 }
 

@@ -11,12 +11,13 @@
 namespace grape::engine::snapshot {
 
 struct Sizes : index::dense::Sizes {
-    uint64_t pending_bytes_max = 64u << 10;   // smaller commits do not use the vector log
-    uint64_t flush_vector_bytes = 32u << 20;  // vectors in memory that trigger a flush
-    uint64_t flush_row_bytes = 32u << 20;     // changed rows in memory that trigger a flush
-    uint64_t small_shard_bytes = 1u << 20;    // smaller shards normally have no files
-    uint64_t log_file_bytes = 64u << 20;      // when to start a new vector log file
-    uint64_t batch_bytes = 4u << 20;          // large commits are split into batches of this size
+    uint64_t pending_bytes_max = 64u << 10;     // smaller commits do not use the vector log
+    uint64_t flush_vector_bytes = 32u << 20;    // vectors in memory that trigger a flush
+    uint64_t flush_row_bytes = 32u << 20;       // changed rows in memory that trigger a flush
+    uint64_t flush_row_bytes_max = 512u << 20;  // the same for the largest shards
+    uint64_t small_shard_bytes = 1u << 20;      // smaller shards normally have no files
+    uint64_t log_file_bytes = 64u << 20;        // when to start a new vector log file
+    uint64_t batch_bytes = 4u << 20;            // large commits are split into batches of this size
     uint32_t rows_max = base::limits::rows_per_shard_max;
     uint64_t vector_file_bytes = 64u << 20;  // files smaller than a quarter of this are compacted
     // Payloads in the store that are moved to a file: during writes, and in a pause.

@@ -305,6 +305,23 @@ TEST(Compaction, a_store_that_fails_at_the_end_is_read_only_and_reopens) {
 }
 
 // Compares the collection with a map after random writes, flushes, compactions and crashes.
+TEST(Compaction, a_large_table_of_rows_waits_for_more_changes) {
+    const auto leaves_at_flush = [](uint32_t rows, uint64_t bytes_max) {
+        snapshot::Sizes sizes;
+        sizes.flush_row_bytes = 100'000;
+        sizes.flush_row_bytes_max = bytes_max;
+        snapshot::ShardState state(1);
+        state.rows.raise_high(rows);
+        uint32_t leaves = 0;
+        for (; !wants_flush(sizes, state, false); ++leaves)
+            state.rows.insert(leaves * snapshot::RowLeaf::kRows, payload::PointId::number(1), 1);
+        return static_cast<double>(leaves);
+    };
+    const double few = leaves_at_flush(10'000, 1U << 30);
+    EXPECT_NEAR(leaves_at_flush(1'000'000, 1U << 30) / few, 40, 2);
+    EXPECT_NEAR(leaves_at_flush(1'000'000, 500'000) / few, 5, 0.5);
+}
+
 TEST(Compaction, agrees_with_a_map_over_many_rounds) {
     for (uint64_t seed = 1; seed <= 12; ++seed) {
         SCOPED_TRACE(seed);
