@@ -12,8 +12,8 @@ using base::Result;
 using base::Status;
 
 constexpr uint32_t kCellMagic = 0x324C4347;  // "GCL2"
-// "GTN1" and "GPT1" of version 0.4, and "GLS1" of 0.5
-constexpr uint32_t kOldMagics[] = {0x314E5447, 0x31545047, 0x31534C47};
+// "GTN1" and "GPT1" of version 0.4, "GLS1" of 0.5, and "GCL1"
+constexpr uint32_t kOldMagics[] = {0x314E5447, 0x31545047, 0x31534C47, 0x314C4347};
 constexpr size_t kCellFooterBytes = 64, kCellBytes = 20, kGroupBytes = 24, kListAlignment = 64;
 
 constexpr uint64_t align_list(uint64_t offset) {

@@ -280,7 +280,7 @@ graph::GraphQuery Search::graph_query(bool by_rows) {
     if (query_.filter != nullptr) {
         query.test_is_exact = query_.filter->is_exact();
         // If the matching rows are far from the query, give up and take the next way.
-        // A search with sketches notices that early, and otherwise gets more time.
+        // A search of a fast graph notices that early, and otherwise gets more time.
         const double times = indexes_.graph->is_fast() ? 6 : 2;
         query.visits_max = static_cast<uint64_t>(times * cheapest(Method::graph).first /
                                                  Costs::visit(*indexes_.graph));

@@ -231,7 +231,9 @@ Status GraphBuilder::sketch() {
             places_[node] = graph_.sketcher->encode(graph_.blocks.code(node), graph_.sketch(node));
         }));
     }
-    if (SketchFormat::of(graph_.shape).bits != 0) {
+    // Sketches of half the usual size would mislead the search for links.
+    if (const auto usual = SketchFormat::of(graph_.shape);
+        usual.bits != 0 && 2 * graph_.sketcher->format().code_bytes() > usual.code_bytes()) {
         if (graph_.packing == vector::codes::Packing::none) graph_.defaults = kFastDefaults;
         // Sketches estimate the distances of queries. With the dot product, these suit the choice
         // of links only if all vectors have about the same length.

@@ -177,20 +177,21 @@ class SketchedNodes : public Nodes {
         }
         return true;
     }
-    // Finds how much the distances from measure() rarely exceed the true ones, for nodes like the
-    // first of the pool: about one in a thousand does.
+    // Finds how much the distances of the pool's answers rarely exceed the true ones: about one in
+    // a thousand does.
     bool find_reach(const CandidatePool& pool, double* reach) {
-        constexpr size_t kSamples = 16;
         constexpr double kDeviations = 3;
-        const size_t count = std::min(pool.answers(), kSamples);
-        *reach = query_.nearest_centre();
-        for (size_t i = 0; i < count; ++i) {
-            const uint32_t node = pool.node_at(i);
+        double squares = 0;
+        bool is_read = true;
+        pool.each_answer([&](uint32_t distance, uint32_t node) {
             ScatteredEntries sketch;
-            if (!Nodes::sketches({&node, 1}, &sketch)) return false;
-            *reach += kDeviations * query_.deviation_of(sketch[0]) / static_cast<double>(count);
-        }
-        return true;
+            is_read = Nodes::sketches({&node, 1}, &sketch);
+            const double deviation = is_read ? query_.deviation_of(sketch[0], distance) : 0;
+            squares += deviation * deviation / static_cast<double>(pool.answers());
+            return is_read;
+        });
+        *reach = query_.nearest_centre() + kDeviations * std::sqrt(squares);
+        return is_read;
     }
 
   private:

@@ -140,12 +140,18 @@ Status search_nodes(const GraphSegment& segment, const GraphQuery& query, const 
                     .run(segment.sketcher(), segment.entrances(), &reply->visits, query.visits_max);
             }
         }
-        const std::span<const uint32_t> entries =
-            segment.has_sketches()
-                ? scratch.sketches.entry_points(segment.entrances(), {.cells = 6, .nodes = 128})
-                : segment.entrances().nodes;
-        return beam_search(nodes, beam, entries, scratch, may_answer, &reply->visits,
-                           query.visits_max);
+        const auto search_from = [&](std::span<const uint32_t> entries) {
+            return beam_search(nodes, beam, entries, scratch, may_answer, &reply->visits,
+                               query.visits_max);
+        };
+        const Entrances& all = segment.entrances();
+        if (segment.has_sketches()) {
+            const SketchQuery::Least near{.cells = segment.sketcher().cells() / 6, .nodes = 128};
+            if (!search_from(scratch.sketches.entry_points(all, near))) return false;
+            // Some nodes can be reached only from the other entry points.
+            if (scratch.pool.bound() != UINT32_MAX) return true;
+        }
+        return search_from(all.nodes);
     };
     if (query.test == nullptr && (query.deleted == nullptr || query.deleted->empty())) {
         done = find([&segment](uint32_t node) {

@@ -45,7 +45,7 @@ struct GraphQuery {
     const ChunkedBitset* deleted = nullptr;  // deleted nodes
     RowTest* test = nullptr;     // filter; matches() is called at most once per candidate
     bool test_is_exact = false;  // whether all rows that pass may_match() also pass matches()
-    // A filtered search with sketches also stops early if it lacks results and expects
+    // A filtered search of a fast graph also stops early if it lacks results and expects
     // to need more than a third of these visits.
     uint64_t visits_max = UINT64_MAX;
     // If set, the codes of these rows are compared instead of searching the graph. The rows must be

@@ -29,8 +29,8 @@ void SketchQuery::start(const Sketcher& sketcher, const uint8_t* code) {
         untaken_[cell] = (distance & ~kCellMask) | i;
     }
     const auto nearest = static_cast<size_t>(least_of({untaken_.data(), cells_}) & kCellMask);
-    nearest_ = static_cast<float>(static_cast<int32_t>(distances[nearest]) -
-                                  sketcher.extra_distance(sketcher.centre(nearest)));
+    extra_ = static_cast<float>(sketcher.extra_distance(sketcher.centre(nearest)));
+    nearest_ = centres_[nearest] - extra_;
     values_.resize(format.dims);
     std::transform(code, code + format.dims, values_.data(), [](uint8_t value) {
         return static_cast<float>(value - vector::codes::kCodeOrigin);
@@ -45,7 +45,6 @@ void SketchQuery::start(const Sketcher& sketcher, const uint8_t* code) {
     const float levels = facts.level_squares * dims;
     per_distance_ = levels * (1 - facts.share * dims / all) / all;
     of_tables_ = levels * query_.step * query_.step / 12;
-    set_margin(0, UINT32_MAX);
 }
 
 std::span<const uint32_t> SketchQuery::entry_points(const Entrances& all, Least least) {

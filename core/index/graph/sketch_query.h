@@ -41,18 +41,16 @@ class SketchQuery {
     }
 
     // From now on, estimates are too low by so many standard deviations of their errors, for nodes
-    // at about this distance.
-    // Only that part of the query matters which is at a right angle to the way from the centre to
-    // the node. It is no longer than the distance from either.
+    // of the nearest cell at about this distance.
     void set_margin(float deviations, uint32_t distance) {
-        deviation_ = std::sqrt(per_distance_ * std::min(static_cast<float>(distance), nearest_) +
-                               of_tables_);
-        query_.shift = shift_ - deviations * deviation_;
+        query_.shift = shift_ - deviations * deviation_at(distance, nearest_);
     }
-    // That standard deviation for one sketch.
-    float deviation_of(const uint8_t* sketch) const {
+    // That standard deviation for one sketch of any cell.
+    float deviation_of(const uint8_t* sketch, uint32_t distance) const {
         const uint32_t b = base::load_le<uint16_t>(sketch + query_.code_bytes + 2);
-        const float size = std::fabs(std::bit_cast<float>(b << 16)) * deviation_;
+        const float centre = std::max(centres_[sketch[query_.code_bytes + 4]] - extra_, nearest_);
+        const float size =
+            std::fabs(std::bit_cast<float>(b << 16)) * deviation_at(distance, centre);
         return size < 1e9F ? size : 1e9F;
     }
     // The distance of the nearest centre, without the extra dimensions of dot.
@@ -62,6 +60,13 @@ class SketchQuery {
     }
 
   private:
+    // Only that part of the query matters which is at a right angle to the way from the centre to
+    // the node. It is no longer than the distance from either.
+    float deviation_at(uint32_t distance, float centre) const {
+        return std::sqrt(per_distance_ * std::min(static_cast<float>(distance), centre) +
+                         of_tables_);
+    }
+
     uint32_t cells_ = 0, cells_taken_ = 0;
     std::vector<uint32_t> entry_points_;
     // The distances of the centres, with their numbers in the lowest byte.
@@ -73,7 +78,8 @@ class SketchQuery {
     float shift_ = 0;  // of `query_`, without a margin
     // The variance of a product with the levels has a part from the code, which is proportional to
     // the distance, and one from the tables.
-    float per_distance_ = 0, of_tables_ = 0, nearest_ = 0, deviation_ = 0;
+    float per_distance_ = 0, of_tables_ = 0, nearest_ = 0;
+    float extra_ = 0;  // what the extra dimensions of dot add to the distance of the nearest centre
     vector::codes::EntryBatch batch_{};
     std::array<float, vector::codes::kBatchEntries> estimates_{};
 };

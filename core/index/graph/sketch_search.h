@@ -138,7 +138,9 @@ class SketchSearch {
         ScatteredEntries sketch;
         if (!nodes_.sketches({&node, 1}, &sketch)) return false;
         sketches_.set_margin(SearchLimits::margin, limits_.distance());
-        limits_.add_result(distance, node, sketches_.deviation_of(sketch[0]));
+        const uint32_t near =
+            std::min(limits_.distance(), static_cast<uint32_t>(sketches_.nearest_centre()));
+        limits_.add_result(distance, node, sketches_.deviation_of(sketch[0], near));
         return true;
     }
 

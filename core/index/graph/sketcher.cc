@@ -49,8 +49,11 @@ SketchFormat SketchFormat::of(const GraphShape& shape, vector::codes::Packing pa
     if (shape.has_exact_codes()) return out;
     if (const uint32_t of_two = vector::codes::bits_of_two(packing); of_two != 0) {
         out.bits = std::bit_ceil((of_two + 1) / 2);
-        // Next to the links, fewer dimensions would save nothing.
-        out.dims = std::max(shape.dim * of_two / (2 * out.bits), std::min(shape.dim, 64U));
+        // Next to the links, fewer dimensions would save nothing. Those of Manhattan are not
+        // rotated, so some cannot stand for all.
+        const bool takes_all = shape.distance == vector::Distance::manhattan;
+        const uint32_t least = takes_all ? shape.dim : std::min(shape.dim, 64U);
+        out.dims = std::max(shape.dim * of_two / (2 * out.bits), least);
         out.bytes = out.cell_at() + 1;
     } else if (shape.measure() == vector::codes::CodeMeasure::squares && shape.dim >= kDimsMin) {
         out.bits = shape.dim <= kTwoBitsMax ? 2 : 1;

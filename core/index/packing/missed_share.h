@@ -1,4 +1,4 @@
-// Estimates how many results a search has missed because packed codes misjudge distances. It uses
+// Estimates how many results a search has missed because sketches misjudge distances. It uses
 // the errors that the query's own best candidates show, so it needs no model of the codes or of the
 // queries.
 // Thread-safe: a pure function.

@@ -12,7 +12,7 @@
 namespace grape::index::recall {
 
 // Sets GraphSegment::recall(). The curve ends a little beyond `target`, or where a scan is cheaper.
-// If packed codes fall short, it is that of searches without them. The rows
+// If a packing falls short, it is that of searches without it. The rows
 // of `vectors` must be those of the linked nodes. Returns Code::cancelled if `stop` returns true.
 base::Status measure_recall(graph::GraphSegment& graph, const DistinctVectors& vectors,
                             const ExactSample& sample, float target,

@@ -7,7 +7,7 @@
 namespace grape::index::recall {
 
 // Returns whether the results of the sample's queries are among the nearest vectors by their codes.
-// With sketches, it is enough that a search can find them at a low cost; see StoppingRule.
+// In a fast graph, it is enough that a search can find them at a low cost; see StoppingRule.
 base::Result<bool> keeps_order(const graph::CodeScale& scale, const DistinctVectors& vectors,
                                const ExactSample& sample, bool is_fast);
 

@@ -23,11 +23,6 @@ inline constexpr uint8_t kCodeMax = 127;
 // Products of codes use values relative to this one, which keeps them small.
 inline constexpr uint8_t kCodeOrigin = 64;
 
-// Rounds a number of bytes up to whole lines.
-constexpr size_t line_up(size_t bytes) {
-    return (bytes + kCodeLineBytes - 1) / kCodeLineBytes * kCodeLineBytes;
-}
-
 // Only the first two have kernels for each CPU target. See wide_codes.h for the others.
 enum class CodeMeasure : uint8_t {
     squares = 1,

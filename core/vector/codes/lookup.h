@@ -4,11 +4,10 @@
 //   Words, Ints, Floats     a register with numbers of 32 bits
 //   repeat(from, out)       fills a register with the same 16 bytes
 //   look_up(table, index)   replaces each byte of `index`, which is less than 16, by that byte of
-//   the table
+//                           the table
 //   Products                a register with sums of at least 16 bits
-//   add_products(sums, a, b)   adds the products of the bytes, two to each sum of 16 bits. They
-//   stay
-//                           within their 16 bytes. `a` is less than 16, and `b` is signed
+//   add_products(sums, a, b)   adds the products of the bytes to sums in the same 16 bytes, at most
+//                           two to a sum of 16 bits; `a` is less than 16, and `b` is signed
 //   widen(sums)             adds neighbouring sums to give Ints
 //   smaller, larger, add_odd   optional replacements for the plain code
 //   join(lanes, out)        fills a register with 16 bytes from each of these addresses

@@ -16,7 +16,7 @@ namespace {
 
 constexpr size_t kRounds = 4;
 
-// A pseudo-random bit for each number (splitmix64 by S. Vigna, public domain). Packed codes depend
+// A pseudo-random bit for each number (splitmix64 by S. Vigna, public domain). Stored codes depend
 // on it, so it must not change.
 bool flips(uint64_t number) {
     number = (number + 1) * 0x9E3779B97F4A7C15u;

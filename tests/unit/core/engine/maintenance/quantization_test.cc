@@ -1,4 +1,4 @@
-// Collections with `quantization_config`: their graphs have packed codes, and a change of the
+// Collections with `quantization_config`: their graphs have a packing, and a change of the
 // setting leads to a new graph.
 #include "tests/support/wait_until.h"
 #include "tests/unit/core/engine/maintenance/graphs_fixture.h"

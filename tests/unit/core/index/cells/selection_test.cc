@@ -241,6 +241,7 @@ TEST(Cells, tell_the_indexes_of_earlier_versions_from_damage) {
     for (const auto& [magic, code] : {std::pair("GTN1", base::Code::unsupported),
                                       {"GPT1", base::Code::unsupported},
                                       {"GLS1", base::Code::unsupported},
+                                      {"GCL1", base::Code::unsupported},
                                       {"GTN2", base::Code::corrupt}}) {
         const auto out = world.create();
         ASSERT_TRUE(out->append(base::as_bytes(magic + std::string(60, '\0'))).ok());

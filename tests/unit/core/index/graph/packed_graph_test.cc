@@ -36,10 +36,51 @@ TEST(PackedGraph, finds_most_of_the_nearest) {
     }
 }
 
+// The errors of the sketches grow with the distance of the query from their own cell.
+TEST(PackedGraph, scores_enough_rows_of_a_cluster_far_from_the_query) {
+    constexpr uint32_t kDim = 64, kCount = 2000;
+    std::mt19937_64 random(3);
+    const std::vector<float> near(kDim, 0), far = clumped(random, near, 3);
+    TestVectors vectors = make_vectors(graph_shape(kDim), kCount, 1);
+    std::vector<uint32_t> rows;
+    for (uint32_t i = 0; i < kCount; ++i) {
+        const auto values = i % 2 == 0 ? clumped(random, near, 0.05F) : clumped(random, far, 1);
+        std::memcpy(&vectors.stored[i * vectors.shape.row_bytes()], values.data(),
+                    vectors.shape.row_bytes());
+        if (i % 2 != 0) rows.push_back(TestVectors::row(i));
+    }
+    for (std::vector<float>& query : vectors.queries) query = clumped(random, near, 0.05F);
+    GraphFiles files;
+    const auto segment =
+        files.open(files.write(build_graph(vectors, packed_by(Packing::bits1))), vectors.shape);
+    const auto change = [&rows](GraphQuery& query) {
+        query.rows = &rows;
+        query.ef = kCount / 2;
+    };
+    const auto is_far = [](uint32_t row) { return TestVectors::index(row) % 2 != 0; };
+    EXPECT_GE(GraphTester(vectors).recall(*segment, 10, change, is_far), 0.99);
+}
+
+TEST(PackedGraph, reaches_every_node_if_it_keeps_that_many) {
+    constexpr uint32_t kCount = 4000;
+    const TestVectors vectors = make_vectors(graph_shape(32), kCount, 1, 5);
+    BuiltGraph graph = build_graph(vectors, packed_by(Packing::bits2));
+    // No node has a link, and most are entry points of the last cell.
+    graph.entrances.nodes = graph.order;
+    graph.entrances.ends.back() = kCount;
+    for (uint32_t node = 0; node < kCount; ++node) graph.set_links(node, {});
+    GraphFiles files;
+    const auto segment = files.open(files.write(graph), vectors.shape);
+    for (size_t query = 0; query < vectors.queries.size(); ++query)
+        EXPECT_EQ(GraphTester(vectors).search(*segment, query, kCount).found.size(), kCount);
+}
+
 TEST(PackedGraph, has_the_bits_of_its_packing) {
     const size_t sizes[] = {101, 197, 293, 389, 773};
     for (size_t i = 0; i < std::size(kPackings); ++i)
         EXPECT_EQ(SketchFormat::of(graph_shape(1536), kPackings[i]).bytes, sizes[i]);
+    EXPECT_EQ(SketchFormat::of(graph_shape(1536, Distance::manhattan), Packing::bits0_5).dims,
+              1536u);
 }
 
 void expect_equal(const GraphTester::Answer& a, const GraphTester::Answer& b) {

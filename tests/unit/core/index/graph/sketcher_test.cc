@@ -33,10 +33,9 @@ Errors errors_of(const GraphShape& shape, vector::codes::Packing packing) {
         }
         nodes.erase(std::next(nodes.begin(), 20), nodes.end());
         for (const auto& [distance, node] : nodes) {
-            query.set_margin(0, distance);
             query.estimate({graph.sketches, graph.sketcher->format().bytes, &node, 1}, 0);
             const double error = (query.estimate_of(0) - static_cast<float>(distance)) /
-                                 query.deviation_of(graph.sketch(node));
+                                 query.deviation_of(graph.sketch(node), distance);
             sum += error;
             squares += error * error;
             ++count;
