@@ -62,9 +62,9 @@ struct Costs {
     // A selection of `rows` whose homes are known. They lie in these cells, and it compares a part
     // of them.
     double selection(double results, double rows, double compared, double cells) const {
-        const double visit = is_cold ? read : 60;
+        const double visit = is_cold ? read : 250;
         constexpr double kRanking = 3000;  // its set-up, whatever the number of cells is
-        return start + kRanking + compared * picked_code() + cells * 40 +
+        return start + kRanking + compared * picked_code() + cells * 100 +
                visit * cells * compared / std::max(rows, 1.0) +
                std::min(doubts_per_result * results, rows / 8) * row();
     }
