@@ -60,7 +60,8 @@ def run(folder: Path, count: int, memory_bytes: int) -> None:
             db.optimize()
     with contextlib.ExitStack() as stack:
         with step("open and search", folder):
-            points = stack.enter_context(grapedb.open(folder, memory_bytes_max=memory_bytes)).collection("points")
+            db = stack.enter_context(grapedb.open(folder, memory_bytes_max=memory_bytes))
+            points = db.collection("points")
             points.search(queries[0])
         with step(f"{QUERIES} exact searches in a batch", folder):
             truth = points.search_arrays(queries, 10, exact=True).ids
@@ -69,6 +70,7 @@ def run(folder: Path, count: int, memory_bytes: int) -> None:
         with step("replace 1 % of the vectors", folder):
             for ids in numpy.array_split(data.dice.choice(count, count // 100, replace=False), count // 100_000 + 1):
                 points.upsert(ids, data.draw(len(ids)))
+            db.flush()
     print(f"recall {numpy.mean([numpy.isin(own, right) for own, right in zip(found, truth, strict=True)]):.3f}")
 
 
