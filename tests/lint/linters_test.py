@@ -44,7 +44,7 @@ class Exemption(InFolder):
         return exempt.checked_files(self.write(files))
 
     def test_the_list_does_not_grow(self):
-        self.assertEqual(len(exempt.read_table(Tree(ROOT))), 1617)
+        self.assertEqual(len(exempt.read_table(Tree(ROOT))), 1614)
 
     def test_a_copy_of_an_old_file_is_new(self):
         self.assertEqual(self.checked({"a/old.py": "rewritten\n", "b/old.py": OLD}), ["b/old.py"])

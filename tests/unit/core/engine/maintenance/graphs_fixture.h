@@ -22,7 +22,7 @@ inline snapshot::Sizes sizes_for_graphs() {
 
 // With this memory, a build of partitions takes 1,137 points of pairs() at a time. The bytes for
 // each point include a pointer; see CellBuilder::vectors_max().
-constexpr uint64_t kBytesFor1137 = uint64_t{2} * 1136 * (36 + sizeof(void*));
+constexpr uint64_t kBytesFor1137 = uint64_t{2} * 1136 * (34 + sizeof(void*));
 
 class Graphs : public testing::Test {
   public:
