@@ -1,7 +1,6 @@
 // CachedNodes and ColdNodes: read the nodes of a GraphSegment for beam_search() and SketchSearch.
 // CachedNodes reads a mapped file and verifies its checksums at first use; ColdNodes reads each
 // block from the file. MemoryNodes in beam_search.h reads memory that is already verified.
-// SketchedNodes lets beam_search() compare the sketches of other nodes instead of their codes.
 // Not thread-safe: each object belongs to one search.
 #pragma once
 
@@ -153,49 +152,6 @@ class ColdNodes {
     AlignedBytes buffer_, sketches_;
     std::array<Page, 256> pages_;
     base::Status status_;
-};
-
-// Estimates for near nodes may be negative, so they all get the distance of the nearest centre
-// more.
-template <typename Nodes>
-class SketchedNodes : public Nodes {
-  public:
-    SketchedNodes(const GraphSegment& segment, SketchQuery& query)
-        : Nodes(segment), query_(query) {}
-
-    bool measure(std::span<const uint32_t> nodes, uint32_t* distances) {
-        Nodes::request_sketches(nodes);
-        for (ScatteredEntries part; !nodes.empty(); nodes = nodes.subspan(part.count)) {
-            if (!Nodes::sketches(nodes.first(std::min<size_t>(nodes.size(), SketchQuery::at_once)),
-                                 &part))
-                return false;
-            query_.estimate(part, 0);
-            for (size_t i = 0; i < part.count; ++i) {
-                *distances++ = static_cast<uint32_t>(
-                    Frontier::limited(query_.estimate_of(i) + query_.nearest_centre()));
-            }
-        }
-        return true;
-    }
-    // Finds how much the distances of the pool's answers rarely exceed the true ones: about one in
-    // a thousand does.
-    bool find_reach(const CandidatePool& pool, double* reach) {
-        constexpr double kDeviations = 3;
-        double squares = 0;
-        bool is_read = true;
-        pool.each_answer([&](uint32_t distance, uint32_t node) {
-            ScatteredEntries sketch;
-            is_read = Nodes::sketches({&node, 1}, &sketch);
-            const double deviation = is_read ? query_.deviation_of(sketch[0], distance) : 0;
-            squares += deviation * deviation / static_cast<double>(pool.answers());
-            return is_read;
-        });
-        *reach = query_.nearest_centre() + kDeviations * std::sqrt(squares);
-        return is_read;
-    }
-
-  private:
-    SketchQuery& query_;
 };
 
 }  // namespace grape::index::graph

@@ -110,6 +110,50 @@ struct MayAnswer {
     void prepare(uint32_t node) const { segment.prefetch_row(node); }
 };
 
+// Lets beam_search() compare the sketches of the nodes instead of their codes.
+// Estimates for near nodes may be negative, so they all get the distance of the nearest centre
+// more.
+template <typename Nodes>
+class SketchedNodes : public Nodes {
+  public:
+    SketchedNodes(const GraphSegment& segment, SketchQuery& query)
+        : Nodes(segment), query_(query) {}
+
+    bool measure(std::span<const uint32_t> nodes, uint32_t* distances) {
+        Nodes::request_sketches(nodes);
+        for (ScatteredEntries part; !nodes.empty(); nodes = nodes.subspan(part.count)) {
+            if (!Nodes::sketches(nodes.first(std::min<size_t>(nodes.size(), SketchQuery::at_once)),
+                                 &part))
+                return false;
+            query_.estimate(part, 0);
+            for (size_t i = 0; i < part.count; ++i) {
+                *distances++ = static_cast<uint32_t>(
+                    Frontier::limited(query_.estimate_of(i) + query_.nearest_centre()));
+            }
+        }
+        return true;
+    }
+    // Finds how much the distances of the pool's answers rarely exceed the true ones: about one in
+    // a thousand does.
+    bool find_reach(const CandidatePool& pool, double* reach) {
+        constexpr double kDeviations = 3;
+        double squares = 0;
+        bool is_read = true;
+        pool.each_answer([&](uint32_t distance, uint32_t node) {
+            ScatteredEntries sketch;
+            is_read = Nodes::sketches({&node, 1}, &sketch);
+            const double deviation = is_read ? query_.deviation_of(sketch[0], distance) : 0;
+            squares += deviation * deviation / static_cast<double>(pool.answers());
+            return is_read;
+        });
+        *reach = query_.nearest_centre() + kDeviations * std::sqrt(squares);
+        return is_read;
+    }
+
+  private:
+    SketchQuery& query_;
+};
+
 // With query.rows, no node is expanded.
 bool is_fast_search(const GraphSegment& segment, const GraphQuery& query) {
     return segment.is_fast() && query.rows == nullptr;

@@ -26,7 +26,7 @@ class BitSums {
     static constexpr uint32_t bits = 1, scale = 1, offset = 4 * field_facts(1).value_max;
     static constexpr size_t entries = width, tables_per_byte = 32;
     // What the tables add for each byte of a code, and for how many bytes the sums have room.
-    static constexpr size_t offset_per_byte = 2 * offset, bytes_max = 256;
+    static constexpr size_t offset_per_byte = size_t{2} * offset, bytes_max = 256;
     static_assert(bytes_max * 2 * offset_per_byte <= UINT16_MAX);
 
     // Writes the tables for the values of one step.

@@ -30,7 +30,7 @@ struct EntryCase {
         values[0] = static_cast<float>(most);
         const size_t code_bytes = entry_code_bytes(dims, bits);
         for (size_t i = 0; i < kBatchEntries; ++i) {
-            std::vector<uint8_t> fields((dims + 15) / 16 * 16);
+            std::vector<uint8_t> fields((size_t{dims} + 15) / 16 * 16);
             float product = 0;
             for (size_t d = 0; d < dims; ++d) {
                 const float field = draw(is_extreme && d > 9 ? highest : 0, highest);
