@@ -24,7 +24,8 @@ struct EntryCase {
         // The sums of the largest case would overflow 16 bits.
         const bool is_extreme = dims > 5000;
         const auto draw = [&](int low, int high) {
-            return static_cast<float>(low + static_cast<int>(random() % (high - low + 1U)));
+            return static_cast<float>(
+                low + static_cast<int>(random() % static_cast<unsigned>(high - low + 1)));
         };
         for (float& value : values) value = draw(is_extreme ? most - 1 : -most, most);
         values[0] = static_cast<float>(most);
