@@ -129,10 +129,8 @@ TEST_F(Tenants, new_points_are_listed_in_the_background) {
     const auto list_files = [&] {
         return std::ranges::count_if(graph_files(), [](const std::string& file) {
             const std::string bytes = storage::read_bytes(file);
-            // With the end of the vector's id, because the codes of a graph can spell the magic.
-            size_t footer = bytes.find("GCL2");
-            while (footer != std::string::npos && bytes.at(footer + 7) != 0)
-                footer = bytes.find("GCL2", footer + 1);
+            if (bytes.compare(4096, 4, "GGR1") == 0) return false;  // its codes can spell any magic
+            const size_t footer = bytes.find("GCL2");
             return footer != std::string::npos && bytes.at(footer + 28) != '\xFF';  // by tenant
         });
     };
