@@ -111,8 +111,8 @@ struct MayAnswer {
 };
 
 // Lets beam_search() compare the sketches of the nodes instead of their codes.
-// Estimates for near nodes may be negative, so they all get the distance of the nearest centre
-// more.
+// The estimate for a near node can be negative, so measure() adds the query's distance from the
+// nearest centre to each estimate.
 template <typename Nodes>
 class SketchedNodes : public Nodes {
   public:
@@ -133,8 +133,8 @@ class SketchedNodes : public Nodes {
         }
         return true;
     }
-    // Finds how much the distances of the pool's answers rarely exceed the true ones: about one in
-    // a thousand does.
+    // Sets `reach` to the most by which measure() is likely to overstate the distance of an answer
+    // in the pool: the added distance, plus three standard deviations. False if reading failed.
     bool find_reach(const CandidatePool& pool, double* reach) {
         constexpr double kDeviations = 3;
         double squares = 0;
