@@ -11,6 +11,7 @@ namespace {
 struct Avx2 {
     using Bytes = __m256i;
     using Sums = __m256i;
+    using Words = Lookup::Words;
     static constexpr size_t width = 32;
     static Bytes load(const uint8_t* from) {
         return _mm256_load_si256(reinterpret_cast<const __m256i*>(from));

@@ -4,6 +4,7 @@
 //   load(from), none()          aligned load; sums of zero
 //   add_squares, add_differences(sums, a, b)      bytes are at most kCodeMax
 //   join(a, b), total(sums)                       exact unsigned sums
+//   Words                       optional: Sums as numbers of 32 bits
 //
 // In an anonymous namespace, and without calls to std functions, as ../kernels.h explains.
 // Thread-safe: pure functions.
@@ -49,6 +50,18 @@ inline uint32_t sum_codes(const uint8_t* query, const uint8_t* row, size_t bytes
     return Simd::total(Simd::join(even, odd));
 }
 
+// In wide registers, this takes half as many steps as four totals.
+template <class Words, class Sums>
+[[gnu::always_inline]] inline void put_totals(const Sums (&sums)[4], uint32_t* totals) {
+    const auto words = [&sums](size_t k) { return __builtin_bit_cast(Words, sums[k]); };
+    const Words all = add_in_lanes(words(0), words(1), words(2), words(3));
+    Lookup16::Words lanes[sizeof(Words) / 16], total = {};
+    __builtin_memcpy(lanes, &all, sizeof(all));
+#pragma GCC unroll 4
+    for (const Lookup16::Words& lane : lanes) total += lane;
+    __builtin_memcpy(totals, &total, sizeof(total));
+}
+
 // Compares four rows at once, which share the loads of the query.
 template <class Simd, class Measure>
 inline void sum_four_codes(const uint8_t* query, const uint8_t* const* rows, size_t bytes,
@@ -60,8 +73,12 @@ inline void sum_four_codes(const uint8_t* query, const uint8_t* const* rows, siz
         for (size_t k = 0; k < 4; ++k)
             sums[k] = Measure::template add<Simd>(sums[k], own, Simd::load(rows[k] + i));
     }
+    if constexpr (requires { typename Simd::Words; }) {
+        put_totals<typename Simd::Words>(sums, distances);
+    } else {
 #pragma GCC unroll 4
-    for (size_t k = 0; k < 4; ++k) distances[k] = Simd::total(sums[k]);
+        for (size_t k = 0; k < 4; ++k) distances[k] = Simd::total(sums[k]);
+    }
 }
 
 // Prefetches at most 512 bytes: the CPU itself prefetches the rest of a longer code.
@@ -78,6 +95,7 @@ void score_codes(const uint8_t* query, const uint8_t* const* rows, size_t count,
         distances[0] = sum_codes<Simd, Measure>(query, rows[0], bytes);
         return;
     }
+    if (count == 4) return sum_four_codes<Simd, Measure>(query, rows, bytes, distances);
     constexpr size_t kAheadBytes = 4096;  // roughly what a CPU can load at the same time
     const size_t ahead = bytes >= kAheadBytes / 4 ? 4 : kAheadBytes / bytes;
     size_t i = 0, fetched = 4;  // the first are needed at once

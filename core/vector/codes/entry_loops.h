@@ -25,23 +25,26 @@ class Prefetches {
     }
     [[gnu::always_inline]] void add_eight_entries() {
         if (scattered_.count < 8) return;
-#pragma GCC unroll 8
-        for (size_t i = 0; i < 8; ++i) __builtin_prefetch(scattered_[i]);
         if (scattered_.bytes > kCodeLineBytes) {
 #pragma GCC unroll 8
-            for (size_t i = 0; i < 8; ++i) __builtin_prefetch(scattered_[i] + kCodeLineBytes);
+            for (size_t i = 0; i < 8; ++i) add_entry(i);
+        } else {
+#pragma GCC unroll 8
+            for (size_t i = 0; i < 8; ++i) __builtin_prefetch(scattered_[i]);
         }
         scattered_.numbers += 8;
         scattered_.count -= 8;
     }
     [[gnu::always_inline]] void add_other_entries() {
-        for (size_t i = 0; i < scattered_.count; ++i) {
-            __builtin_prefetch(scattered_[i]);
-            __builtin_prefetch(scattered_[i] + scattered_.bytes - 1);
-        }
+        for (size_t i = 0; i < scattered_.count; ++i) add_entry(i);
     }
 
   private:
+    [[gnu::always_inline]] void add_entry(size_t index) const {
+        __builtin_prefetch(scattered_[index]);
+        __builtin_prefetch(scattered_[index] + scattered_.bytes - 1);
+    }
+
     const uint8_t *next_, *end_;
     ScatteredEntries scattered_;
 };
@@ -82,6 +85,7 @@ template <class Lookup, class Sums>
         if (at % Sums::bytes_max == 0) [[unlikely]]
             short_sums.move_to(sums);
     }
+    if (width == 64) ahead.add_eight_entries();
     short_sums.move_to(sums);
     uint64_t near = 0;
 #pragma GCC unroll 4
@@ -105,11 +109,6 @@ template <class Lookup, class Sums>
 template <class Lookup, class Sums>
 uint64_t compare_batch(const EntryQuery& shared, const EntryBatch& batch, const EntryScan& scan,
                        float* least) {
-    if constexpr (Sums::entries > 32) {
-        using Narrow = typename Lookup::Narrow;
-        if (scan.count <= 32)
-            return compare_batch<Narrow, BitSums<Narrow>>(shared, batch, scan, least);
-    }
     const EntryQuery query = shared;  // which `least` cannot alias
     const uint32_t count = scan.count;
     const float bound = scan.bound;
@@ -158,9 +157,13 @@ EntryQuery query_with(const float* values, uint32_t dims, uint8_t* tables) {
 
 template <class Lookup>
 EntryQuery entry_query(const float* values, uint32_t dims, uint32_t bits, uint8_t* tables) {
-    return bits == 1   ? query_with<Lookup, BitSums<Lookup>>(values, dims, tables)
-           : bits == 2 ? query_with<Lookup, FieldSums<Lookup, 2>>(values, dims, tables)
-                       : query_with<Lookup, FieldSums<Lookup, 4>>(values, dims, tables);
+    if (bits == 2) return query_with<Lookup, FieldSums<Lookup, 2>>(values, dims, tables);
+    if (bits == 4) return query_with<Lookup, FieldSums<Lookup, 4>>(values, dims, tables);
+    if constexpr (requires { typename Lookup::OneBit; }) {
+        return query_with<Lookup, typename Lookup::OneBit>(values, dims, tables);
+    } else {
+        return query_with<Lookup, BitSums<Lookup>>(values, dims, tables);
+    }
 }
 
 }  // namespace

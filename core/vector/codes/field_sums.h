@@ -62,11 +62,8 @@ class FieldSums {
         }
     }
     [[gnu::always_inline]] void move_to(Ints* sums) {
-        const auto add_pairs = [](const Ints& a, const Ints& b) {
-            return zip<0>(a, b) + zip<1>(a, b);
-        };
-        *sums += add_pairs(add_pairs(Lookup::widen(rows_[0]), Lookup::widen(rows_[2])),
-                           add_pairs(Lookup::widen(rows_[1]), Lookup::widen(rows_[3])));
+        *sums += add_in_lanes(Lookup::widen(rows_[0]), Lookup::widen(rows_[1]),
+                              Lookup::widen(rows_[2]), Lookup::widen(rows_[3]));
         *this = {};
     }
 

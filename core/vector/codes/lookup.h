@@ -13,6 +13,7 @@
 //   join(lanes, out)        fills a register with 16 bytes from each of these addresses
 //   signs(ints)             a bit for each negative number
 //   Narrow                  with a width of 64: the class with 32
+//   OneBit                  optional: a replacement for BitSums, the only user of look_up()
 // All other operations use the vector types of the compiler, which knows the instructions of each
 // target.
 //
@@ -56,6 +57,14 @@ template <size_t half, class Numbers, size_t... place>
 template <size_t half, class Numbers>
 [[gnu::always_inline]] inline Numbers zip(const Numbers& a, const Numbers& b) {
     return zip<half>(a, b, std::make_index_sequence<sizeof(a) / sizeof(a[0])>());
+}
+
+// In each lane of 16 bytes: the sum of the four numbers of `a`, then those of the others.
+template <class Numbers>
+[[gnu::always_inline]] inline Numbers add_in_lanes(const Numbers& a, const Numbers& b,
+                                                   const Numbers& c, const Numbers& d) {
+    const Numbers ac = zip<0>(a, c) + zip<1>(a, c), bd = zip<0>(b, d) + zip<1>(b, d);
+    return zip<0>(ac, bd) + zip<1>(ac, bd);
 }
 
 // Return `b` if `a` is NaN. Only on x86 does the compiler find the instructions by itself.

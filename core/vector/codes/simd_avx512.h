@@ -7,6 +7,7 @@
 
 #include "core/vector/codes/lookup.h"
 #include "core/vector/codes/lookup_avx2.h"
+#include "core/vector/codes/masked_sums.h"
 
 namespace grape::vector::codes {
 namespace {
@@ -14,6 +15,7 @@ namespace {
 struct Avx512 {
     using Bytes = __m512i;
     using Sums = __m512i;
+    using Words = uint32_t __attribute__((vector_size(64)));
     static constexpr size_t width = 64;
     static Bytes load(const uint8_t* from) { return _mm512_load_si512(from); }
     static Sums none() { return _mm512_setzero_si512(); }
@@ -39,6 +41,7 @@ struct Avx512 {
 
 struct WideLookup {
     using Narrow = Lookup;
+    using OneBit = MaskedSums;
     static constexpr size_t width = 64;
     using Bytes = uint8_t __attribute__((vector_size(64)));
     using Pairs = uint16_t __attribute__((vector_size(64)));
@@ -67,10 +70,6 @@ struct WideLookup {
     }
     static Ints widen(Products sums) {
         return reinterpret_cast<Ints>(_mm512_madd_epi16(sums, _mm512_set1_epi16(1)));
-    }
-    static void look_up(const Bytes& table, const Bytes& index, Bytes& out) {
-        out = reinterpret_cast<Bytes>(_mm512_shuffle_epi8(reinterpret_cast<__m512i>(table),
-                                                          reinterpret_cast<__m512i>(index)));
     }
 };
 
