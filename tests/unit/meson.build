@@ -16,7 +16,7 @@ unit_tests = {
   'index': {'sources': files(
     'core/index/flat_search_test.cc', 'core/index/screen_test.cc',
     'core/index/stop_token_test.cc', 'core/index/top_k_test.cc',
-    'core/index/chunked_bitset_test.cc',
+    'core/index/bucket_sorter_test.cc', 'core/index/chunked_bitset_test.cc',
     'core/index/recall_meter_test.cc', 'core/index/vector_file_test.cc', 'core/index/vector_memory_segment_test.cc',
     'core/index/disk_rounds_test.cc', 'core/index/graph/sketch_search_test.cc', 'core/index/graph/graph_builder_test.cc',
     'core/index/graph/graph_code_test.cc', 'core/index/graph/graph_data_test.cc',

@@ -29,6 +29,7 @@ struct LinkScratch {
     }
     BeamScratch beam;
     LinkChooser chooser;
+    BucketSorter sorter;
     std::vector<uint64_t> candidates;
     std::vector<uint32_t> nodes;
     uint32_t late_finds = 0;  // in the current batch; see adapt_ef()
@@ -109,7 +110,7 @@ GraphBuilder::Memory GraphBuilder::memory(const GraphShape& shape, const GraphBu
         uint64_t{scale_sample(shape, count)} * (shape.row_bytes() + 4u * shape.code_dims());
     const uint64_t worker =
         (sketch != 0 ? 2 : 1) * count + 128u * options.ef + 16u * shape.code_dims() + (1u << 20);
-    const uint64_t batch = uint64_t{batch_max(count)} * options.degree * 8 * 2;
+    const uint64_t batch = uint64_t{batch_max(count)} * options.degree * 8 * 3;
     return {block * count, node * count + sample + batch + worker * options.threads};
 }
 
@@ -358,7 +359,7 @@ void GraphBuilder::link_node(uint32_t node, size_t worker) {
     }
     for (uint64_t& each : candidates)
         each = make_link(CandidatePool::distance_of(each), CandidatePool::node_of(each));
-    std::sort(candidates.begin(), candidates.end());
+    scratch.sorter.sort(candidates);
     graph_.set_links(node, scratch.chooser.choose(candidates, options_.degree));
 }
 
@@ -420,7 +421,7 @@ Status GraphBuilder::link_back(uint32_t first, uint32_t end) {
             back_links_.push_back(uint64_t{link_at(links, i)} << 32 | node);
         }
     }
-    std::sort(back_links_.begin(), back_links_.end());
+    BucketSorter().sort(back_links_);
     std::vector<size_t> starts;
     for (size_t i = 0; i < back_links_.size(); ++i) {
         if (i == 0 || back_links_[i] >> 32 != back_links_[i - 1] >> 32) starts.push_back(i);

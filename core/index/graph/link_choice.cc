@@ -1,6 +1,7 @@
 #include "core/index/graph/link_choice.h"
 
 #include <algorithm>
+#include <array>
 
 #include "core/vector/codes/wide_codes.h"
 
@@ -16,15 +17,15 @@ LinkChooser::LinkChooser(const Blocks& blocks, vector::codes::CodeMeasure measur
     : blocks_(blocks), measure_(measure), kernel_(vector::codes::code_distances(measure)) {}
 
 bool LinkChooser::passed_over(uint32_t node, uint32_t bound) {
-    constexpr size_t kAtOnce = 8;
+    constexpr size_t kAtOnce = 4;
     const uint8_t* code = blocks_.code(node);
-    uint32_t distances[kAtOnce];
+    std::array<uint32_t, kAtOnce> distances{};
+    distances.fill(UINT32_MAX);
+    const size_t size = std::min(kAtOnce, codes_.size());
     for (size_t first = 0; first < codes_.size(); first += kAtOnce) {
-        const size_t size = std::min(kAtOnce, codes_.size() - first);
-        kernel_(code, codes_.data() + first, size, blocks_.shape.code_bytes, distances);
-        for (size_t i = 0; i < size; ++i) {
-            if (distances[i] <= bound) return true;
-        }
+        const size_t at = std::min(first, codes_.size() - size);  // the last step may overlap
+        kernel_(code, &codes_[at], size, blocks_.shape.code_bytes, distances.data());
+        if (std::ranges::min(distances) <= bound) return true;
     }
     return false;
 }
@@ -98,7 +99,7 @@ std::span<const uint64_t> LinkChooser::measure(uint32_t node, std::span<const ui
             distances_.data());
     measured_.resize(others.size());
     std::ranges::transform(distances_, others, measured_.begin(), make_link);
-    std::sort(measured_.begin(), measured_.end());
+    sorter_.sort(measured_);
     return measured_;
 }
 

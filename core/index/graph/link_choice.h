@@ -8,6 +8,7 @@
 #include <span>
 #include <vector>
 
+#include "core/index/bucket_sorter.h"
 #include "core/index/graph/graph_blocks.h"
 #include "core/index/graph/graph_pool.h"
 #include "core/vector/codes/code_distance.h"
@@ -57,6 +58,7 @@ class LinkChooser {
     std::vector<const uint8_t*> codes_;
     std::vector<uint32_t> distances_;
     std::vector<uint64_t> measured_;
+    BucketSorter sorter_;
 };
 
 }  // namespace grape::index::graph
