@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "core/base/check.h"
+#include "core/base/system/four_floats.h"
 
 namespace grape::index::cells {
 
@@ -69,8 +70,8 @@ class Tournament {
 
   private:
     static constexpr size_t kChildren = 16;
-    using Floats = float __attribute__((vector_size(16)));
-    using Words = uint32_t __attribute__((vector_size(16)));
+    using Floats = base::system::FourFloats;
+    using Words = base::system::FourWords;
 
     static size_t nodes_above(size_t count) { return (count + kChildren - 1) / kChildren; }
     // Sets a node. The number turns infinity into NaN, which never wins.
@@ -81,12 +82,10 @@ class Tournament {
         for (uint32_t first = 0; first < kChildren; first += 4) {
             Words four;
             std::memcpy(&four, children + first, sizeof(four));
-            const auto own =
-                __builtin_bit_cast(Floats, (four & ~15U) | (Words{0, 1, 2, 3} + first));
-            best = own < best ? own : best;
+            const Words own = (four & ~15U) | (Words{0, 1, 2, 3} + first);
+            best = base::system::lower(__builtin_bit_cast(Floats, own), best);
         }
-        const auto lower = [](float a, float b) { return a < b ? a : b; };
-        nodes_[starts_[level] + node] = lower(lower(best[0], best[1]), lower(best[2], best[3]));
+        nodes_[starts_[level] + node] = base::system::lowest(best);
     }
 
     std::vector<float> nodes_;  // level by level up to the root, and then the values

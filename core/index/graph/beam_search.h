@@ -148,11 +148,10 @@ bool beam_search(Nodes& nodes, const BeamQuery& query, std::span<const uint32_t>
                  BeamScratch& scratch, MayAnswer may_answer, uint64_t* visits,
                  uint64_t visits_max) {
     uint32_t fresh[kDegreeMax];
-    for (size_t first = 0; first < entries.size();) {
-        size_t size = 0;
-        for (; first < entries.size() && size < kDegreeMax; ++first) {
-            if (scratch.visited.visit(entries[first])) fresh[size++] = entries[first];
-        }
+    while (!entries.empty()) {
+        const auto part = entries.first(std::min<size_t>(entries.size(), kDegreeMax));
+        entries = entries.subspan(part.size());
+        const size_t size = scratch.visited.visit_all(part, fresh);
         *visits += size;
         if (!score_into_pool(nodes, query, {fresh, size}, scratch.pool, may_answer)) return false;
     }

@@ -2,6 +2,7 @@
 // distances. A search visits few of them, so they stay in the *batches* in which they were
 // estimated, and only the nearest of each batch is ranked. Estimates are rough, so those that agree
 // to 7 bits share a bucket, in any order. Then no operation has to compare or move batches.
+// A node is known by its *turn*, its place among all that the search has met.
 //
 // Not thread-safe: belongs to one search.
 #pragma once
@@ -12,10 +13,10 @@
 #include <cmath>
 #include <cstdint>
 #include <cstring>
-#include <span>
 #include <vector>
 
 #include "core/base/check.h"
+#include "core/base/system/four_floats.h"
 #include "core/index/graph/graph_blocks.h"
 
 namespace grape::index::graph {
@@ -25,39 +26,43 @@ class Frontier {
     static constexpr uint32_t batch_size = 32;
     struct Entry {
         float estimate = 0;  // from limited(), but for its last five bits
-        uint32_t node = kNoNode;
+        uint32_t turn = kNoNode;
     };
 
     // At least 1, and less than 2^30.
-    template <typename Numbers>
-    static Numbers limited(Numbers value) {
-        value = value > 1 ? value : Numbers{} + 1;
-        return value < 0x1.fp29F ? value : Numbers{} + 0x1.fp29F;
-    }
+    static float limited(float value) { return value > 1 ? std::min(value, kMost) : 1; }
     void clear() {
         size_ = 0;
         buckets_ = {};
         words_ = 0;
     }
-    // `estimates` has `batch_size` numbers, which may be NaN. The first are those of the nodes.
-    void add(const float* estimates, std::span<const uint32_t> nodes) {
-        GRAPE_DCHECK(!nodes.empty() && nodes.size() <= batch_size);
+    // `estimates` has `batch_size` numbers, which may be NaN. The first `count` are those of the
+    // turns from `first` on.
+    void add(const float* estimates, uint32_t first, size_t count) {
+        using base::system::higher, base::system::lower;
+        static constexpr auto kFloors = [] {
+            std::array<float, size_t{2} * batch_size> floors{};
+            std::fill(floors.begin() + batch_size, floors.end(), HUGE_VALF);
+            return floors;
+        }();
+        GRAPE_DCHECK(count != 0 && count <= batch_size);
         if (size_ == batches_.size()) batches_.resize(2 * batches_.size() + 16);
         Batch& batch = batches_[size_];
-        std::ranges::copy(nodes, batch.nodes);
+        batch.first = first;
 #pragma GCC unroll 8
         for (uint32_t i = 0; i < batch_size; i += 4) {
-            Floats four;
+            Floats four, floors;
             std::memcpy(&four, estimates + i, sizeof(four));
+            std::memcpy(&floors, &kFloors[batch_size - count + i], sizeof(floors));
+            four = lower(higher(four, Floats{} + 1), Floats{} + kMost);
             const Words keys =
-                (std::bit_cast<Words>(limited(four)) & ~(batch_size - 1)) | (Words{0, 1, 2, 3} + i);
-            std::memcpy(batch.keys + i, &keys, sizeof(keys));
+                (std::bit_cast<Words>(four) & ~(batch_size - 1)) | (Words{0, 1, 2, 3} + i);
+            batch.keys[i / 4] = higher(std::bit_cast<Floats>(keys), floors);
         }
-        std::fill(batch.keys + nodes.size(), batch.keys + batch_size, HUGE_VALF);
         rank(size_++, HUGE_VALF);
     }
     // Removes one of the nearest entries, if it is below the limit, and otherwise returns one
-    // without a node. It may drop others that are not below it.
+    // without a turn. It may drop others that are not below it.
     Entry take(float limit) {
         for (const uint32_t last = bucket_of(limited(limit)); words_ != 0;) {
             const auto index = static_cast<uint32_t>(std::countr_zero(words_));
@@ -72,9 +77,10 @@ class Frontier {
             const float estimate = batch.least;
             if (estimate >= limit) continue;
             const uint32_t place = std::bit_cast<uint32_t>(estimate) % batch_size;
-            batch.keys[place] = HUGE_VALF;
+            Floats& four = batch.keys[place / 4];  // rank() would wait longer for a single number
+            four = base::system::higher(four, kTaken[place % 4]);
             rank(number, limit);
-            return {estimate, batch.nodes[place]};
+            return {estimate, batch.first + place};
         }
         return {};
     }
@@ -84,11 +90,14 @@ class Frontier {
 
   private:
     static constexpr size_t kWords = 64;
-    using Floats = float __attribute__((vector_size(16)));
-    using Words = uint32_t __attribute__((vector_size(16)));
-    struct alignas(16) Batch {
-        float keys[batch_size];  // estimates that end in their places; infinite once taken
-        uint32_t nodes[batch_size];
+    static constexpr float kMost = 0x1.fp29F;
+    using Floats = base::system::FourFloats;
+    using Words = base::system::FourWords;
+    static constexpr Floats kTaken[] = {
+        {HUGE_VALF}, {0, HUGE_VALF}, {0, 0, HUGE_VALF}, {0, 0, 0, HUGE_VALF}};
+    struct Batch {
+        Floats keys[batch_size / 4];  // estimates that end in their places; infinite once taken
+        uint32_t first;
         float least;
         uint32_t next;  // in its bucket, plus one
     };
@@ -97,14 +106,13 @@ class Frontier {
         return (std::bit_cast<uint32_t>(value) - std::bit_cast<uint32_t>(1.0F)) >> 16;
     }
     // Puts a batch into the bucket of its nearest node, if that is below the limit.
-    void rank(uint32_t number, float limit) {
-        const auto lower = [](Floats a, Floats b) { return a < b ? a : b; };
+    [[gnu::always_inline]] void rank(uint32_t number, float limit) {
+        using base::system::lower;
         Batch& batch = batches_[number];
-        const auto keys = std::bit_cast<std::array<Floats, batch_size / 4>>(batch.keys);
-        Floats least = lower(lower(lower(keys[0], keys[1]), lower(keys[2], keys[3])),
-                             lower(lower(keys[4], keys[5]), lower(keys[6], keys[7])));
-        least = lower(least, __builtin_shufflevector(least, least, 2, 3, 0, 1));
-        batch.least = lower(least, __builtin_shufflevector(least, least, 1, 0, 3, 2))[0];
+        const Floats* const keys = batch.keys;
+        batch.least =
+            base::system::lowest(lower(lower(lower(keys[0], keys[1]), lower(keys[2], keys[3])),
+                                       lower(lower(keys[4], keys[5]), lower(keys[6], keys[7]))));
         if (batch.least >= limit) return;
         const uint32_t bucket = bucket_of(batch.least);
         const uint64_t word = buckets_[bucket / 64];

@@ -16,14 +16,14 @@ class MetNodes {
   public:
     void clear() { first_ = requested_ = end_ = 0; }
     size_t size() const { return end_ - first_; }
+    // Nodes keep their *turns* until clear(), also if they are removed.
+    uint32_t next_turn() const { return static_cast<uint32_t>(first_); }
+    uint32_t node_of(uint32_t turn) const { return nodes_[turn]; }
 
     // These add the nodes that `visited` lacks. The second returns false if a link is out of range.
     void add(std::span<const uint32_t> nodes, VisitedSet& visited) {
         make_room(nodes.size());
-        for (const uint32_t node : nodes) {
-            nodes_[end_] = node;
-            end_ += visited.visit(node) ? 1 : 0;
-        }
+        end_ += visited.visit_all(nodes, nodes_.data() + end_);
     }
     bool add_links(const uint8_t* links, uint32_t degree, VisitedSet& visited) {
         make_room(degree);

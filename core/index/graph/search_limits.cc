@@ -54,7 +54,7 @@ void SearchLimits::add_result(uint32_t distance, uint32_t node, float deviation)
     }
     const size_t rank = std::min(ef, rule_.rank);
     if (pool_.answers() < rank) return;
-    distance_ = std::min(limit_for(ef), pool_.bound());
+    distance_ = rule_.is_fixed ? pool_.bound() : std::min(limit_for(ef), pool_.bound());
     if (distance_ == UINT32_MAX) return;
     constexpr size_t kResultsMin = 10;
     const uint32_t most = pool_.distance_at(std::max(rank / 2, std::min(rank, kResultsMin)) - 1);

@@ -56,12 +56,15 @@ class SearchLimits {
                          bool* is_outside) const;
     // The part of the usual entry points that walks consider. Searches with a low `ef` prefer
     // speed.
-    size_t eighths_of_walks() const { return std::min<size_t>(rule_.ef / 5, 8); }
+    size_t eighths_of_walks() const {
+        return rule_.ef < 15 ? 0 : std::min<size_t>(rule_.ef / 5, 8);
+    }
     // Keeps the entry points from which a walk may lead to a nearer cluster, nearest first. Each
     // has its estimate in the upper half.
     void keep_promising(std::vector<uint64_t>& starts) const;
 
-    // `deviation` is that of the node's estimate.
+    // `deviation` is that of the node's estimate, or 0 if none are needed.
+    bool needs_deviations() const { return doubt_ > 0; }
     void add_result(uint32_t distance, uint32_t node, float deviation);
     void add_excluded() { ++excluded_; }  // a node that is deleted or fails the filter
     // A low guess, from the share of the nodes that have passed the filter so far.

@@ -46,10 +46,11 @@ class SketchSearch {
             meet(entrances.nodes);  // some nodes can be reached only from the others
             if (!visit_all()) return false;
         }
+        const size_t eighths = limits_.eighths_of_walks();
+        if (eighths == 0) return true;
         bool is_outside = false;
         if (!limits_.examine_results(nodes_, query_, scratch_.copy, &is_outside)) return false;
         if (!is_outside) return true;
-        const size_t eighths = limits_.eighths_of_walks();
         const SketchQuery::Least more{.cells = sketcher.cells() * eighths / 48,
                                       .nodes = 32 * eighths};
         return walk_from(sketches_.entry_points(entrances, more)) && visit_all();
@@ -101,8 +102,9 @@ class SketchSearch {
 
     uint32_t choose() {
         while (true) {
-            const auto [estimate, node] = scratch_.frontier.take(limits_.estimate());
-            if (node == kNoNode) return node;
+            const auto [estimate, turn] = scratch_.frontier.take(limits_.estimate());
+            if (turn == kNoNode) return kNoNode;
+            const uint32_t node = met_.node_of(turn);
             if (estimate >= limits_.passing_estimate() && !may_answer_(node)) continue;
             if constexpr (requires { may_answer_.prepare(node); }) may_answer_.prepare(node);
             return node;
@@ -112,12 +114,13 @@ class SketchSearch {
     // Lowers `best`, if there is one, to SketchQuery::ranked() of each node.
     bool estimate_next(uint64_t* best = nullptr) {
         nodes_.request_sketches(met_.request(kBatch));
+        const uint32_t turn = met_.next_turn();
         const std::span<const uint32_t> nodes = met_.remove(kBatch);
         const auto next = nodes_.plan_sketches(met_.request(kBatch));
         ScatteredEntries entries;
         if (!nodes_.sketches(nodes, &entries)) return false;
         if (sketches_.estimate(entries, limits_.estimate(), next) != 0)
-            scratch_.frontier.add(sketches_.estimates(), nodes);
+            scratch_.frontier.add(sketches_.estimates(), turn, nodes.size());
         for (size_t i = 0; best != nullptr && i < nodes.size(); ++i)
             *best = std::min(*best, sketches_.ranked(i, nodes[i]));
         return true;
@@ -135,12 +138,16 @@ class SketchSearch {
             limits_.add_excluded();
             return true;
         }
-        ScatteredEntries sketch;
-        if (!nodes_.sketches({&node, 1}, &sketch)) return false;
         sketches_.set_margin(SearchLimits::margin, limits_.distance());
-        const uint32_t near =
-            std::min(limits_.distance(), static_cast<uint32_t>(sketches_.nearest_centre()));
-        limits_.add_result(distance, node, sketches_.deviation_of(sketch[0], near));
+        float deviation = 0;
+        if (limits_.needs_deviations()) {
+            ScatteredEntries sketch;
+            if (!nodes_.sketches({&node, 1}, &sketch)) return false;
+            deviation = sketches_.deviation_of(
+                sketch[0],
+                std::min(limits_.distance(), static_cast<uint32_t>(sketches_.nearest_centre())));
+        }
+        limits_.add_result(distance, node, deviation);
         return true;
     }
 

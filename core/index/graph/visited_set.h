@@ -8,6 +8,7 @@
 #include <bit>
 #include <cstdint>
 #include <cstring>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -28,8 +29,19 @@ class VisitedSet {
     // Marks the node as visited. Returns false if it already was.
     bool visit(uint32_t node) { return std::exchange(marks_[size_t{node} + 1], mark_) != mark_; }
     bool contains(uint32_t node) const { return marks_[size_t{node} + 1] == mark_; }
-    // Visits the nodes in `degree` slots of links, and writes the new ones to `fresh`, which needs
-    // room for all. Returns their number, or -1 if a link is out of range.
+    // Visits the nodes, and writes the new ones to `fresh`, which needs room for all. Returns their
+    // number.
+    size_t visit_all(std::span<const uint32_t> nodes, uint32_t* fresh) {
+        uint8_t* const marks = marks_.data();
+        const uint8_t mark = mark_;
+        size_t size = 0;
+        for (const uint32_t node : nodes) {
+            fresh[size] = node;
+            size += std::exchange(marks[node + 1], mark) < mark ? 1 : 0;
+        }
+        return size;
+    }
+    // The same for the nodes in `degree` slots of links. Returns -1 if a link is out of range.
     int visit_links(const uint8_t* links, uint32_t degree, uint32_t* fresh) {
         constexpr uint32_t kAtOnce = 16;
         using Words = uint32_t __attribute__((vector_size(16)));

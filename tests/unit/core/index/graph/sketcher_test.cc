@@ -82,35 +82,35 @@ TEST(Frontier, gives_all_nodes_below_the_limit_about_in_order) {
         frontier.clear();
         const auto draw = [&] { return std::exp2(static_cast<float>(random() % 3000) / 100); };
         const float limit = draw() * 1.003F;
-        std::vector<float> all;  // by node
+        std::vector<float> all;  // by turn
         std::set<std::pair<float, uint32_t>> left;
         while (all.size() < 600 || !left.empty()) {
             if (all.size() < 600 && random() % 8 == 0) {
                 std::ranges::generate(estimates, draw);
-                std::vector<uint32_t> nodes(1 + random() % estimates.size());
-                for (size_t i = 0; i < nodes.size(); ++i) {
-                    nodes[i] = static_cast<uint32_t>(all.size());
+                const auto first = static_cast<uint32_t>(all.size());
+                const size_t count = 1 + random() % estimates.size();
+                for (uint32_t i = 0; i < count; ++i) {
                     all.push_back(estimates[i]);
-                    if (estimates[i] < limit) left.emplace(estimates[i], nodes[i]);
+                    if (estimates[i] < limit) left.emplace(estimates[i], first + i);
                 }
-                frontier.add(estimates.data(), nodes);
+                frontier.add(estimates.data(), first, count);
                 continue;
             }
-            const auto [estimate, node] = frontier.take(limit);
-            ASSERT_EQ(node == kNoNode, left.empty());
-            if (node == kNoNode) continue;
-            ASSERT_NEAR(estimate / all[node], 1, 1e-5);
+            const auto [estimate, turn] = frontier.take(limit);
+            ASSERT_EQ(turn == kNoNode, left.empty());
+            if (turn == kNoNode) continue;
+            ASSERT_NEAR(estimate / all[turn], 1, 1e-5);
             ASSERT_LE(estimate, left.begin()->first * 1.008F);
-            ASSERT_EQ(left.erase({all[node], node}), 1u);
+            ASSERT_EQ(left.erase({all[turn], turn}), 1u);
         }
-        EXPECT_EQ(frontier.take(limit).node, kNoNode);
+        EXPECT_EQ(frontier.take(limit).turn, kNoNode);
     }
     for (const float odd : {NAN, -1.0F, HUGE_VALF}) {
         frontier.clear();
         estimates[0] = odd;
-        frontier.add(estimates.data(), std::array{7u});
-        EXPECT_EQ(frontier.take(HUGE_VALF).node, 7u);
-        EXPECT_EQ(frontier.take(HUGE_VALF).node, kNoNode);
+        frontier.add(estimates.data(), 7, 1);
+        EXPECT_EQ(frontier.take(HUGE_VALF).turn, 7u);
+        EXPECT_EQ(frontier.take(HUGE_VALF).turn, kNoNode);
     }
 }
 
@@ -130,7 +130,8 @@ TEST(VisitedSet, forgets_the_nodes_of_earlier_searches) {
                 if (met.insert(node).second) wanted.push_back(node);
             }
             write_links(links.data(), 32, targets);
-            const int count = visited.visit_links(links.data(), 32, fresh.data());
+            const int count = step == 1 ? static_cast<int>(visited.visit_all(targets, fresh.data()))
+                                        : visited.visit_links(links.data(), 32, fresh.data());
             ASSERT_EQ(std::vector(fresh.data(), fresh.data() + count), wanted);
         }
     }
