@@ -43,6 +43,14 @@ bool has_large_graph(const dense::Sizes& sizes, const dense::Parts& parts) {
     return parts.graph && parts.graph->segment->count() / 6 >= sizes.partition_vectors_min;
 }
 
+bool partitions_have_traces(const IndexChoice& choice) {
+    const auto has_traces = [](const cells::CellSet::Part& part) {
+        return part.file->has_traces();
+    };
+    return count_outdated(choice.segments) != 0 ||
+           std::ranges::any_of(choice.parts.partitions.parts(), has_traces);
+}
+
 // The number of vectors that the cells of tenants are for.
 uint64_t vectors_of_tenants(const IndexChoice& choice) {
     return can_partition(choice.settings) && choice.settings.has_tenants() ? choice.vectors : 0;
@@ -150,10 +158,8 @@ bool IndexChoice::are_partitions_due(uint64_t percent) const {
     const std::span<const cells::CellSet::Part> files = parts.partitions.parts();
     const uint64_t least = sizes.partition_vectors_min, missing = count_unlisted();
     if (files.empty()) return missing >= 2 * least;
-    if (percent == 0) {
-        return missing + count_outdated(segments) != 0 || files.size() > 1 ||
-               files[0].file->has_traces();
-    }
+    if (percent == 0)
+        return missing != 0 || partitions_have_traces(*this) || (parts.graph && files.size() > 1);
     // A bulk load would copy its entries again and again.
     const uint64_t listed = parts.partitions.current(segments.all);
     if (percent == kUnindexedPercentBusy && !*segments.is_searched)
@@ -171,6 +177,10 @@ bool IndexChoice::are_partitions_worn() const {
     };
     if (settings.is_small && std::ranges::any_of(parts.partitions.parts(), has_copies)) return true;
     return parts.partitions.is_damaged() || count_outdated(segments) * 5 > parts.partitions.rows();
+}
+
+bool IndexChoice::optimize_joins_partitions() const {
+    return parts.graph || partitions_have_traces(*this);
 }
 
 bool IndexChoice::is_worn(const cells::CellSet::Part& part) const {

@@ -44,6 +44,9 @@ struct IndexChoice {
     uint64_t count_unlisted() const;
     // Whether they are damaged, or a fifth of their entries is outdated.
     bool are_partitions_worn() const;
+    // Whether optimize() replaces all of their files, because deleted vectors have left traces, or
+    // because they belong to a graph, which it also rewrites.
+    bool optimize_joins_partitions() const;
     // Whether vectors in memory are flushed for partitions, because no graph will take them.
     bool has_only_partitions() const;
     // Whether the cells of tenants lack more than a small part of the vectors, or have a file to

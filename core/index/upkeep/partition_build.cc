@@ -72,7 +72,9 @@ class PartitionBuild {
 // only a far larger file stays, and a larger one that searches of the graph can skip.
 size_t PartitionBuild::count_staying() const {
     constexpr uint64_t kTimesLarger = 8;
-    if (erases_ || ends_graph_ || choice_.are_partitions_worn()) return 0;
+    if ((erases_ && choice_.optimize_joins_partitions()) || ends_graph_ ||
+        choice_.are_partitions_worn())
+        return 0;
     uint64_t added = 0;
     for (const SegmentView& segment : choice_.segments.all)
         added += takes_new_ && segment.data->in_file() ? segment.uncovered() : 0;

@@ -162,6 +162,27 @@ TEST_F(Partitioned, erasing_replaces_or_deletes_the_file) {
     expect_right(database);
 }
 
+TEST_F(Partitioned, optimizing_appends_few_new_vectors_until_one_is_deleted) {
+    TestDatabase database(path(), sizes_for_partitions(false));
+    fill(database);
+    const std::string large = graph_files().at(0);
+    for (const uint64_t first : {4000u, 4040u, 4080u}) {
+        put(database, first, 40);
+        database.run(R"({"optimize": {}})");
+        const std::vector<std::string> files = graph_files();
+        EXPECT_EQ(about(database).indexed_vectors, first + 40);
+        EXPECT_EQ(files.size(), 2u);
+        EXPECT_EQ(std::ranges::count(files, large), 1);
+        database.run(R"({"optimize": {}})");
+        EXPECT_EQ(graph_files(), files);
+    }
+    expect_right(database);
+    database.ask<reply::WriteReply>(deletion("a", 4100, 1));
+    database.ask<reply::WriteReply>(request::EraseDeleted{});
+    ASSERT_EQ(graph_files().size(), 1u);
+    EXPECT_NE(graph_files()[0], large);
+}
+
 class PartitionedShard : public EngineParts {
   public:
     PartitionedShard() : EngineParts(sizes_for_partitions(false)) {}
