@@ -99,6 +99,17 @@ def test_new_points_get_a_file_of_their_own_and_are_found_with_the_old_ones():
         check(db.collection("c"))
 
 
+def test_optimize_gives_a_few_new_points_no_file_of_their_own():
+    with grapedb.open("few") as db:
+        points = create(db)
+        points.upsert(list(range(3000)), texts(1, 3000, 8, 14))
+        db.optimize()
+        points.upsert([3000], texts(3, 1, 1, 1))
+        db.optimize()
+        assert points.info()["indexed_vectors_count"] == 3001
+        assert len(list(pathlib.Path("few").rglob("*.graph"))) == 1
+
+
 def test_a_search_reads_a_small_part_of_the_points():
     with tempfile.TemporaryDirectory() as folder, grapedb.open(folder) as db:
         points = create(db, memory="cold")

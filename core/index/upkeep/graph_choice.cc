@@ -159,7 +159,8 @@ bool IndexChoice::are_partitions_due(uint64_t percent) const {
     const uint64_t least = sizes.partition_vectors_min, missing = count_unlisted();
     if (files.empty()) return missing >= 2 * least;
     if (percent == 0)
-        return missing != 0 || partitions_have_traces(*this) || (parts.graph && files.size() > 1);
+        return missing != 0 || partitions_have_traces(*this) ||
+               (files.size() > 1 && optimize_joins_partitions());
     // A bulk load would copy its entries again and again.
     const uint64_t listed = parts.partitions.current(segments.all);
     if (percent == kUnindexedPercentBusy && !*segments.is_searched)
@@ -180,7 +181,11 @@ bool IndexChoice::are_partitions_worn() const {
 }
 
 bool IndexChoice::optimize_joins_partitions() const {
-    return parts.graph || partitions_have_traces(*this);
+    const auto is_for_graph = [](const cells::CellSet::Part& part) {
+        return part.file->facts().use == cells::CellUse::selections;
+    };
+    return parts.graph || !settings.is_dense() || partitions_have_traces(*this) ||
+           std::ranges::any_of(parts.partitions.parts(), is_for_graph);
 }
 
 bool IndexChoice::is_worn(const cells::CellSet::Part& part) const {

@@ -37,15 +37,16 @@ struct IndexChoice {
     // vectors. With 0 percent, one vector is enough for existing partitions.
     bool are_new_vectors_due(uint64_t percent) const;
     // Whether that is so, or the partitions are worn, or they lack many vectors of the graph. With
-    // 0 percent, one unused entry or further file is enough.
+    // 0 percent, one unused entry is enough, or a further file that optimize() would join.
     bool are_partitions_due(uint64_t percent) const;
     // The vectors of the graph that the partitions lack, although filters need them. With tenants,
     // filters take the cells of these instead.
     uint64_t count_unlisted() const;
     // Whether they are damaged, or a fifth of their entries is outdated.
     bool are_partitions_worn() const;
-    // Whether optimize() replaces all of their files, because deleted vectors have left traces, or
-    // because they belong to a graph, which it also rewrites.
+    // Whether optimize() replaces all of their files instead of appending one. It does so if
+    // deleted vectors have left traces, or if the cells are for a graph, which it also rewrites.
+    // And a search of multi-vectors needs enough cells in each file.
     bool optimize_joins_partitions() const;
     // Whether vectors in memory are flushed for partitions, because no graph will take them.
     bool has_only_partitions() const;
