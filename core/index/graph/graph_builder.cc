@@ -414,6 +414,7 @@ void GraphBuilder::adapt_ef(uint32_t searches) {
 // Adds the reverse of each link of the nodes [first, end).
 Status GraphBuilder::link_back(uint32_t first, uint32_t end) {
     back_links_.clear();
+    back_links_.reserve(size_t{end - first} * options_.degree);
     for (uint32_t node = first; node < end; ++node) {
         const uint8_t* links = graph_.blocks.links(node);
         const uint32_t count = link_count(links, graph_.blocks.shape.degree);

@@ -63,8 +63,8 @@ class SearchLimits {
     // has its estimate in the upper half.
     void keep_promising(std::vector<uint64_t>& starts) const;
 
-    // `deviation` is that of the node's estimate, or 0 if none are needed.
     bool needs_deviations() const { return doubt_ > 0; }
+    // `deviation` is that of the node's estimate, or 0 if none are needed.
     void add_result(uint32_t distance, uint32_t node, float deviation);
     void add_excluded() { ++excluded_; }  // a node that is deleted or fails the filter
     // A low guess, from the share of the nodes that have passed the filter so far.

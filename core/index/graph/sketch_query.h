@@ -17,7 +17,7 @@ using vector::codes::ScatteredEntries;
 
 class SketchQuery {
   public:
-    // With one bit, the kernel takes as long for fewer.
+    // With one bit, the kernel for AVX2 takes as long for fewer.
     static constexpr uint32_t at_once = Frontier::batch_size;
 
     void start(const Sketcher& sketcher, const uint8_t* code);

@@ -3,7 +3,8 @@
 // values of the query whose bit is set in i, plus an offset.
 //
 // A table look-up needs the same byte of 16 codes in each lane of a register, so the codes are
-// transposed, 16 bytes at a time. That is still faster than one product for each bit.
+// transposed, 16 bytes at a time. Without masks (masked_sums.h), that is still faster than one
+// product for each bit.
 //
 // In an anonymous namespace, and without calls to std functions, as ../kernels.h explains.
 // Thread-safe: pure functions.
