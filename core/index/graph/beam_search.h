@@ -53,6 +53,12 @@ struct BeamQuery {
     size_t code_bytes = 0;
     vector::codes::CodeDistances kernel = nullptr;
     StopToken stop = {};
+
+    uint32_t distance_of(const uint8_t* other) const {
+        uint32_t distance = 0;
+        kernel(code, &other, 1, code_bytes, &distance);
+        return distance;
+    }
 };
 
 // Reads nodes from memory that is already verified.

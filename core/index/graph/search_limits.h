@@ -97,7 +97,7 @@ bool SearchLimits::examine_results(Nodes& nodes, const BeamQuery& query, Aligned
                                    bool* is_outside) const {
     constexpr size_t kRankMin = 6;  // with fewer results, the other three would include the last
     const size_t rank = rule_.rank;
-    if (rank < kRankMin || pool_.answers() < rank) return true;
+    if (rank < kRankMin || pool_.answers() < rank || eighths_of_walks() == 0) return true;
     const uint8_t* block = nullptr;
     if (!nodes.block(pool_.node_at(rank - 1), &block)) return false;
     copy.resize(code_bytes_);

@@ -53,6 +53,10 @@ class SketchQuery {
             std::fabs(std::bit_cast<float>(b << 16)) * deviation_at(distance, centre);
         return size < 1e9F ? size : 1e9F;
     }
+    // The same for a node that is no further away than `distance` and than the nearest centre.
+    float deviation_within(const uint8_t* sketch, uint32_t distance) const {
+        return deviation_of(sketch, std::min(distance, static_cast<uint32_t>(nearest_)));
+    }
     // The distance of the nearest centre, without the extra dimensions of dot.
     float nearest_centre() const { return nearest_; }
     size_t heap_bytes() const {

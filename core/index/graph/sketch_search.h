@@ -46,11 +46,10 @@ class SketchSearch {
             meet(entrances.nodes);  // some nodes can be reached only from the others
             if (!visit_all()) return false;
         }
-        const size_t eighths = limits_.eighths_of_walks();
-        if (eighths == 0) return true;
         bool is_outside = false;
         if (!limits_.examine_results(nodes_, query_, scratch_.copy, &is_outside)) return false;
         if (!is_outside) return true;
+        const size_t eighths = limits_.eighths_of_walks();
         const SketchQuery::Least more{.cells = sketcher.cells() * eighths / 48,
                                       .nodes = 32 * eighths};
         return walk_from(sketches_.entry_points(entrances, more)) && visit_all();
@@ -63,11 +62,6 @@ class SketchSearch {
     bool meet_links(const uint8_t* block) {
         const BlockShape& shape = nodes_.shape();
         return met_.add_links(block + shape.links_at(), shape.degree, scratch_.visited);
-    }
-    uint32_t distance_of(const uint8_t* block) const {
-        uint32_t distance = 0;
-        query_.kernel(query_.code, &block, 1, query_.code_bytes, &distance);
-        return distance;
     }
     bool goes_on() const { return *visits_ <= visits_max_ && !query_.stop.is_requested(); }
 
@@ -129,7 +123,7 @@ class SketchSearch {
     bool visit(uint32_t node) {
         const uint8_t* block = nullptr;
         if (!nodes_.block(node, &block)) return false;
-        const uint32_t distance = distance_of(block);
+        const uint32_t distance = query_.distance_of(block);
         if (scratch_.expanded != nullptr)
             scratch_.expanded->push_back(CandidatePool::entry_of(distance, node));
         if (limits_.leads_on(distance) && !meet_links(block)) return false;
@@ -143,9 +137,7 @@ class SketchSearch {
         if (limits_.needs_deviations()) {
             ScatteredEntries sketch;
             if (!nodes_.sketches({&node, 1}, &sketch)) return false;
-            deviation = sketches_.deviation_of(
-                sketch[0],
-                std::min(limits_.distance(), static_cast<uint32_t>(sketches_.nearest_centre())));
+            deviation = sketches_.deviation_within(sketch[0], limits_.distance());
         }
         limits_.add_result(distance, node, deviation);
         return true;
@@ -156,7 +148,7 @@ class SketchSearch {
     bool step(uint32_t node) {
         const uint8_t* block = nullptr;
         if (!nodes_.block(node, &block)) return false;
-        const uint32_t distance = distance_of(block);
+        const uint32_t distance = query_.distance_of(block);
         if (!meet_links(block)) return false;
         uint64_t best = UINT64_MAX;
         while (met_.size() != 0) {
