@@ -17,7 +17,7 @@ using vector::codes::ScatteredEntries;
 
 class SketchQuery {
   public:
-    // With one bit, the kernel for AVX2 takes as long for fewer.
+    // With AVX2, the kernel for fields of one bit takes as long for fewer sketches.
     static constexpr uint32_t at_once = Frontier::batch_size;
 
     void start(const Sketcher& sketcher, const uint8_t* code);
@@ -53,7 +53,7 @@ class SketchQuery {
             std::fabs(std::bit_cast<float>(b << 16)) * deviation_at(distance, centre);
         return size < 1e9F ? size : 1e9F;
     }
-    // The same for a node that is no further away than `distance` and than the nearest centre.
+    // deviation_of() at `distance`, or at the distance of the nearest centre if that is smaller.
     float deviation_within(const uint8_t* sketch, uint32_t distance) const {
         return deviation_of(sketch, std::min(distance, static_cast<uint32_t>(nearest_)));
     }

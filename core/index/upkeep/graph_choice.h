@@ -44,9 +44,9 @@ struct IndexChoice {
     uint64_t count_unlisted() const;
     // Whether they are damaged, or a fifth of their entries is outdated.
     bool are_partitions_worn() const;
-    // Whether optimize() replaces all of their files instead of appending one. It does so if
-    // deleted vectors have left traces, or if the cells are for a graph, which it also rewrites.
-    // And a search of multi-vectors needs enough cells in each file.
+    // Whether optimize() replaces all files of the partitions instead of appending one. It does so
+    // if deleted vectors have left traces, if the cells were made for a graph, and for
+    // multi-vectors, whose searches lose results if a file has very few cells.
     bool optimize_joins_partitions() const;
     // Whether vectors in memory are flushed for partitions, because no graph will take them.
     bool has_only_partitions() const;
