@@ -99,15 +99,24 @@ def test_new_points_get_a_file_of_their_own_and_are_found_with_the_old_ones():
         check(db.collection("c"))
 
 
-def test_optimize_gives_a_few_new_points_no_file_of_their_own():
+def reads_of(db, queries, **options):
+    before = db.info()["cache"]
+    for query in queries:
+        db.collection("c").search(query, payload=False, **options)
+    return sum(db.info()["cache"][name] - before[name] for name in ("hits", "misses"))
+
+
+def test_a_file_with_one_cell_does_not_mislead_the_queries_near_it():
+    new = texts(3, 1, 1, 1)
     with grapedb.open("few") as db:
-        points = create(db)
+        points = create(db, memory="cold")
         points.upsert(list(range(3000)), texts(1, 3000, 8, 14))
         db.optimize()
-        points.upsert([3000], texts(3, 1, 1, 1))
+        usual = reads_of(db, new)
+        points.upsert([3000], new)
         db.optimize()
-        assert points.info()["indexed_vectors_count"] == 3001
-        assert len(list(pathlib.Path("few").rglob("*.graph"))) == 1
+        assert len(list(pathlib.Path("few").rglob("*.graph"))) == 2
+        assert reads_of(db, new) < 1.5 * usual and share_of_exact(points, new) == 1
 
 
 def test_a_search_reads_a_small_part_of_the_points():
@@ -115,14 +124,8 @@ def test_a_search_reads_a_small_part_of_the_points():
         points = create(db, memory="cold")
         points.upsert(list(range(6000)), texts(1, 6000, 4, 12))
         db.optimize()
-
-        def reads(**options):
-            before = db.info()["cache"]
-            for query in texts(2, 10, 3, 6):
-                points.search(query, payload=False, **options)
-            return sum(db.info()["cache"][name] - before[name] for name in ("hits", "misses"))
-
-        assert reads() * 8 < reads(exact=True)
+        queries = texts(2, 10, 3, 6)
+        assert reads_of(db, queries) * 8 < reads_of(db, queries, exact=True)
 
 
 def test_examples_use_the_index_and_pages_have_each_point_once():

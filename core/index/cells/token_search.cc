@@ -169,8 +169,10 @@ float TokenSearch::choose_cells(size_t probes) {
         CellOrder order(scanner_, file->groups(), {}, {.centres_min = file->cell_count()});
         order.start();
         const std::span<const CellOrder::Near> centres = order.peek(probes);
-        cutoff =
-            std::min(cutoff, centres[std::min(probes / kCutoffPart, centres.size() - 1)].value);
+        // The last of very few centres can be the token itself, which would leave no gain.
+        if (file == &index_ || centres.size() == probes)
+            cutoff =
+                std::min(cutoff, centres[std::min(probes / kCutoffPart, centres.size() - 1)].value);
         const double least =
             static_cast<double>(probes) *
             std::sqrt(file->cell_count() / static_cast<double>(index_.cell_count()));
