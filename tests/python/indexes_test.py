@@ -52,6 +52,34 @@ def test_vectors_without_room_for_a_graph_are_scanned_until_they_get_partitions(
         assert db.health()["checks"]["background"]["level"] == "healthy"
 
 
+def index_of(points):
+    points.optimize()
+    return points.info()["grape"]["graphs"][""]["method"]
+
+
+def test_links_stay_only_while_they_pay():
+    """Links mislead among vectors of very different lengths, because all lead to the short ones."""
+    count = 17_000
+    lengths = np.random.default_rng(3).lognormal(0, 2, (count + 50, 1)).astype("float32")
+    usual = np.random.default_rng(1).normal(size=(count + 50, 16)).astype("float32")
+    uneven = usual * lengths
+    with grapedb.open("db") as db:
+        points = db.create_collection("c", dim=16, distance="euclid")
+        points.upsert(range(count), uneven[:count])
+        assert index_of(points) == "partitions" and db.health()["checks"]["search"]["level"] == "healthy"
+        assert same_share(points.search_many(uneven[count:]), points.search_many(uneven[count:], exact=True)) >= 0.97
+    with grapedb.open("db") as db:
+        points = db.collection("c")
+        points.upsert(range(count // 2), usual[:count // 2])
+        assert index_of(points) == "partitions" and db.info()["background"]["graphs_started"] == 0
+        points.upsert(range(count // 2, count), usual[count // 2:count])
+        assert index_of(points) == "graph" and db.verify()["problems"] == []
+        asked = db.create_collection("asked", dim=16, distance="euclid", vector_index="graph")
+        asked.upsert(range(count), uneven[:count])
+        asked.optimize()
+        assert asked.info()["grape"]["graphs"][""]["layout"] != "partitions"
+
+
 def test_an_unknown_index_is_refused():
     with grapedb.open(":memory:") as db:
         try:

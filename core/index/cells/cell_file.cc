@@ -91,6 +91,7 @@ Status CellWriter::finish(uint32_t vector_id, CellFacts facts, const field::RowB
     base::append_le(end, facts.multi_vectors);
     base::append_le(end, facts.clustered);
     base::append_le(end, static_cast<uint8_t>(facts.use));
+    base::append_le(end, facts.vectors_until_graph);
     end.resize(footer_at + kCellFooterBytes);
     GRAPE_TRY(out_.append(base::as_bytes(rows_)));
     GRAPE_TRY(out_.align(kListAlignment));
@@ -120,7 +121,8 @@ Result<std::shared_ptr<CellFile>> CellFile::open(std::shared_ptr<storage::Blob> 
     out->facts_ = {in.le<uint32_t>(), in.le<uint64_t>(),
                    in.le<uint8_t>(),  in.le<uint8_t>() != 0,
                    in.le<uint16_t>(), in.le<uint32_t>(),
-                   in.le<uint32_t>(), static_cast<CellUse>(in.le<uint8_t>())};
+                   in.le<uint32_t>(), static_cast<CellUse>(in.le<uint8_t>()),
+                   in.le<uint32_t>()};
     if (out->facts_.use > CellUse::selections) return out->damaged("the use is unknown");
     GRAPE_TRY(out->read_directory(size - kCellFooterBytes, groups, cells));
     return out;

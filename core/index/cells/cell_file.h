@@ -34,6 +34,8 @@ struct CellFacts {
     uint32_t multi_vectors = 0;  // with entries; 0 for dense vectors
     uint32_t clustered = 0;      // the number of rows for which the centres were made
     CellUse use = CellUse::selections;
+    // If a graph did not pay: the number of further vectors after which the next one is tried.
+    uint32_t vectors_until_graph = 0;
 };
 
 class CellWriter {

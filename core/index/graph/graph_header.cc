@@ -51,7 +51,7 @@ float RecallCurve::recall_at(uint64_t ef) const {
 
 std::string RecallCurve::encode() const {
     std::string out;
-    base::append_le<uint32_t>(out, needs_full_codes ? 1 : 0);
+    base::append_le<uint32_t>(out, (needs_full_codes ? 1 : 0) | (links_pay ? 0 : 2));
     for (const Step& step : steps) {
         base::append_le(out, step.ef);
         base::append_le(out, std::bit_cast<uint32_t>(step.recall));
@@ -65,7 +65,9 @@ RecallCurve RecallCurve::decode(std::string_view bytes) {
     if (bytes.size() % kStepBytes != sizeof(uint32_t)) return {};
     base::ByteReader in(bytes);
     RecallCurve out;
-    out.needs_full_codes = in.le<uint32_t>() != 0;
+    const auto flags = in.le<uint32_t>();
+    out.needs_full_codes = (flags & 1) != 0;
+    out.links_pay = (flags & 2) == 0;
     out.steps.resize(bytes.size() / kStepBytes);
     const auto is_share = [](float value) { return value >= 0 && value <= 1; };
     for (Step& step : out.steps) {

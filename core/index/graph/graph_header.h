@@ -43,6 +43,8 @@ struct RecallCurve {
     std::vector<Step> steps;  // by ascending `ef`; empty if the graph was not measured
     // Whether searches must compare the codes, although the graph has a packing.
     bool needs_full_codes = false;
+    // Whether searches with the default effort are clearly faster than a scan.
+    bool links_pay = true;
 
     // Returns the first step that reaches `target`, or null if only a scan does. 0 stands for the
     // default target, and for steps of at least `default_ef_min`.

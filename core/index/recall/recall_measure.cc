@@ -16,6 +16,9 @@ constexpr uint32_t kEfs[] = {10,  14,  20,  30,   44,   64,   100,  144,  216,
 // Up to this `ef`, a search is fast even if a scan of a small collection would be faster.
 constexpr uint32_t kCheapEfMax = 216;
 constexpr uint32_t kStepsBeyondTarget = 2;
+// Even for random vectors, a walk through partitions takes only about this share of a scan.
+constexpr double kScanShareMax = 0.6;
+constexpr uint32_t kJudgedNodesMin = 16'384;  // with fewer, any search is fast
 
 class Meter {
   public:
@@ -49,15 +52,17 @@ class Meter {
 double Meter::cost_of(const graph::GraphReply& reply) const {
     constexpr double kPerByte = 1.5, kPerCode = 200, kPerBlock = 1500, kPerScore = 600;
     const graph::BlockShape& block = graph_.block_shape();
-    double visit =
-        kPerCode + kPerByte * static_cast<double>(block.code_bytes + graph_.sketches().stride());
+    const auto visits = static_cast<double>(reply.visits);
+    const auto sketch = static_cast<double>(graph_.sketches().stride());
+    double visit = kPerCode + kPerByte * (static_cast<double>(block.code_bytes) + sketch);
+    double estimates = 0;
     if (graph_.is_fast()) {
-        visit = kPerBlock +
-                kPerByte * static_cast<double>(block.stride() + 16 * graph_.sketches().stride());
+        visit = kPerBlock + kPerByte * static_cast<double>(block.stride());
+        estimates = std::min<double>(16 * visits, graph_.linked_nodes());
     } else if (graph_.recall().needs_full_codes) {
         visit = kPerBlock + 2 * kPerByte * static_cast<double>(graph_.shape().code_bytes());
     }
-    return static_cast<double>(reply.visits) * visit +
+    return visits * visit + estimates * kPerByte * sketch +
            reply.scored * (kPerScore + static_cast<double>(vectors_.shape.row_bytes()));
 }
 
@@ -111,6 +116,7 @@ base::Result<RecallCurve> Meter::measure(bool needs_full_codes, float target) {
     out.needs_full_codes = needs_full_codes;
     graph_.set_recall(out);
     uint32_t reached = 0;
+    std::vector<double> costs;  // by step
     for (const uint32_t ef : kEfs) {
         if (ef > ef_min && ef > graph_.count() / 4) break;  // searches scan then
         GRAPE_ASSIGN(const Totals typical, search_all(sample_.typical, ef));
@@ -120,9 +126,16 @@ base::Result<RecallCurve> Meter::measure(bool needs_full_codes, float target) {
         const RecallCurve::Step step{ef, static_cast<float>(typical.meter.recall()),
                                      static_cast<float>(remote.meter.recall())};
         out.steps.push_back(step);
+        costs.push_back(cost);
         if (ef < ef_min || !step.reaches(std::max(target, RecallCurve::default_target))) continue;
         if (step.reaches(1) || reached++ == kStepsBeyondTarget) break;
     }
+    // A higher target than the default is no reason to give up the links: partitions scan then too.
+    const RecallCurve::Step* const usual =
+        out.step_for(target < RecallCurve::default_target ? target : 0, ef_min);
+    out.links_pay = graph_.count() < kJudgedNodesMin ||
+                    (usual != nullptr &&
+                     costs[static_cast<size_t>(usual - out.steps.data())] <= kScanShareMax * scan);
     return out;
 }
 

@@ -83,7 +83,18 @@ bool IndexChoice::has_outgrown_graphs() const {
     if (settings.method != dense::Settings::Method::automatic) {
         return settings.method == dense::Settings::Method::partitions;
     }
-    return !fits_graph(*this, sizes.graph_bytes_max);
+    return vectors_until_graph() > vectors - segments.indexed() ||
+           !fits_graph(*this, sizes.graph_bytes_max);
+}
+
+// Partitions have no packing, so a collection that asks for one keeps its graph.
+uint32_t IndexChoice::vectors_until_graph() const {
+    if (settings.packing != vector::codes::Packing::none) return 0;
+    if (parts.graph)
+        return parts.graph->segment->recall().links_pay ? 0 : parts.graph->segment->count();
+    return parts.partitions.empty()
+               ? 0
+               : parts.partitions.parts().back().file->facts().vectors_until_graph;
 }
 
 bool is_unusable(const dense::GraphState& graph) {
@@ -126,7 +137,7 @@ bool IndexChoice::is_graph_due(uint64_t percent) const {
 bool IndexChoice::is_graph_replaced() const {
     return parts.graph && has_outgrown_graphs() &&
            (settings.method == dense::Settings::Method::partitions || needs_rebuild(*parts.graph) ||
-            count_unindexed(segments) * 4 > vectors);
+            vectors_until_graph() != 0 || count_unindexed(segments) * 4 > vectors);
 }
 
 bool IndexChoice::has_only_partitions() const {
@@ -184,7 +195,7 @@ bool IndexChoice::optimize_joins_partitions() const {
     const auto is_for_graph = [](const cells::CellSet::Part& part) {
         return part.file->facts().use == cells::CellUse::selections;
     };
-    return parts.graph || !settings.is_dense() || partitions_have_traces(*this) ||
+    return parts.graph || partitions_have_traces(*this) ||
            std::ranges::any_of(parts.partitions.parts(), is_for_graph);
 }
 

@@ -27,9 +27,13 @@ struct IndexChoice {
     // leave graphs to `optimize`. An existing graph with deleted nodes is replaced down to half of
     // that minimum; with 0 percent, one deleted node is enough.
     bool is_graph_due(uint64_t percent) const;
-    // Whether partitions take the place of the graph, because the collection asks for it or even
-    // the smallest one is too large. Vectors in memory then count for are_partitions_due() too.
+    // Whether partitions take the place of the graph, because the collection asks for it, even the
+    // smallest one is too large, or its links do not pay. Vectors in memory then count for
+    // are_partitions_due() too.
     bool has_outgrown_graphs() const;
+    // If the links of the last graph did not pay, the next one is tried when as many vectors as it
+    // had are new or replaced. Returns how many are still missing, without the unindexed ones.
+    uint32_t vectors_until_graph() const;
     // Whether the next partitions take all vectors, and the graph ends when they are complete.
     bool is_graph_replaced() const;
     // Whether the vectors in files that no index has are enough for a new file, and a part of the
@@ -45,8 +49,7 @@ struct IndexChoice {
     // Whether they are damaged, or a fifth of their entries is outdated.
     bool are_partitions_worn() const;
     // Whether optimize() replaces all files of the partitions instead of appending one. It does so
-    // if deleted vectors have left traces, if the cells were made for a graph, and for
-    // multi-vectors, whose searches lose results if a file has very few cells.
+    // if deleted vectors have left traces, or if the cells were made for a graph.
     bool optimize_joins_partitions() const;
     // Whether vectors in memory are flushed for partitions, because no graph will take them.
     bool has_only_partitions() const;

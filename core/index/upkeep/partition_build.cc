@@ -195,6 +195,9 @@ Status PartitionBuild::run() {
         if (has_split) facts_.clustered = std::max(facts_.clustered, wanted_.count());
     }
     facts_.entries = plan_.entries;
+    const uint32_t left = choice_.vectors_until_graph();
+    const uint64_t fresh = ends_graph_ ? 0 : wanted_.count() - replaced_rows_;
+    facts_.vectors_until_graph = fresh < left ? left - static_cast<uint32_t>(fresh) : 0;
     std::vector<cells::Place> places;
     uint64_t entries = 0;
     for (const SegmentView& segment : choice_.segments.all) {
