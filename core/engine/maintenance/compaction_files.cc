@@ -196,12 +196,13 @@ std::vector<uint32_t> CompactionFiles::choose_chunks(
 Status CompactionFiles::write_rows() {
     const snapshot::RowTable rows = moved_rows();
     std::vector<std::shared_ptr<const snapshot::RowFile>> files;
-    if (before_.row_files != nullptr && !plan_.all_indexes) files = before_.row_files->files();
+    const snapshot::RowFiles* const old = plan_.all_indexes ? nullptr : before_.row_files.get();
+    if (old != nullptr) files = old->files();
     const std::vector<uint32_t> chunks = choose_chunks(rows, files);
     GRAPE_ASSIGN(const uint64_t number, services_.next_file_number());
     GRAPE_ASSIGN(const std::unique_ptr<storage::BlobWriter> out,
                  services_.blobs->create(number, storage::BlobKind::rows, collection_.number()));
-    GRAPE_TRY(snapshot::write_row_file(*out, rows, collection_.vector_ids(), chunks));
+    GRAPE_TRY(snapshot::write_row_file(*out, rows, collection_.vector_ids(), chunks, old));
     GRAPE_ASSIGN(rows_blob_, out->finish());
     new_files_.push_back(number);
     GRAPE_ASSIGN(

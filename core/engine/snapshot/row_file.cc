@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <utility>
 
 #include "core/base/bytes.h"
 #include "core/base/limits.h"
@@ -52,11 +53,12 @@ class ColumnValues {
         places_[size_] = static_cast<uint16_t>(place);
         values_[size_++] = value;
     }
-    // The narrower one of the two ways to store them.
-    RowFile::Column fit() const {
+    // The narrower one of the two ways to store them. `may_fall`: later numbers can be lower, so
+    // the base is 0 if that takes no more room.
+    RowFile::Column fit(bool may_fall) const {
         if (size_ == 0) return {};
-        const RowFile::Column plain = fit_with<0>();
-        const RowFile::Column counted = plain.width == 0 ? plain : fit_with<1>();
+        const RowFile::Column plain = fit_with<0>(may_fall);
+        const RowFile::Column counted = plain.width == 0 ? plain : fit_with<1>(false);
         return counted.width < plain.width ? counted : plain;
     }
     void write(RowFile::Column column, size_t record_bytes, char* records) const {
@@ -72,7 +74,7 @@ class ColumnValues {
 
   private:
     template <uint8_t counts>
-    RowFile::Column fit_with() const {
+    RowFile::Column fit_with(bool may_fall) const {
         uint64_t least = UINT64_MAX, most = 0;
         for (size_t i = 0; i < size_; ++i) {
             const uint64_t shifted = values_[i] + uint64_t{kRowChunk - places_[i]} * counts;
@@ -80,6 +82,7 @@ class ColumnValues {
             most = std::max(most, shifted);
         }
         const auto width = static_cast<uint8_t>((std::bit_width(most - least) + 7) / 8);
+        if (may_fall && std::cmp_less_equal(std::bit_width(most), 8 * width)) least = 0;
         return {least - uint64_t{kRowChunk} * counts, 0, width, counts};
     }
 
@@ -117,8 +120,9 @@ void add_row(const RowLeaf& leaf, uint32_t slot, uint32_t place, std::span<Colum
 // Encodes one chunk after the other.
 class ChunkEncoder {
   public:
-    explicit ChunkEncoder(const RowTable& table)
+    ChunkEncoder(const RowTable& table, const RowFiles* old)
         : table_(table),
+          old_(old),
           count_(column_count(table.vectors())),
           values_(std::make_unique_for_overwrite<ColumnValues[]>(count_)) {}
 
@@ -135,16 +139,68 @@ class ChunkEncoder {
 
   private:
     size_t record_bytes() const { return columns_.back().end; }
+    bool copy(uint32_t chunk);
+    bool change_copy(uint32_t leaf, const RowLeaf& now);
 
     const RowTable& table_;
+    const RowFiles* const old_;
     const size_t count_;
     const std::unique_ptr<ColumnValues[]> values_;
     std::vector<RowFile::Column> columns_;
     std::string strings_;
+    std::optional<std::string> copied_;  // the records, instead of `values_`
     uint32_t rows_ = 0;
 };
 
+// Scattered updates change a few rows in each chunk of a large table. Returns false if a point has
+// come or gone, or a new number does not fit into its column.
+bool ChunkEncoder::copy(uint32_t chunk) {
+    const RowFile::Chunk* const old = old_ != nullptr ? old_->copyable_chunk(chunk) : nullptr;
+    if (old == nullptr) return false;
+    GRAPE_DCHECK(old->columns.size() == count_);
+    rows_ = old->rows;
+    columns_ = old->columns;
+    strings_.assign(old->strings, old->string_bytes);
+    copied_.emplace(reinterpret_cast<const char*>(old->records), size_t{rows_} * record_bytes());
+    constexpr uint32_t kLeaves = kRowChunk / RowLeaf::kRows;
+    for (uint32_t leaf = chunk * kLeaves; leaf < (chunk + 1) * kLeaves; ++leaf) {
+        const RowLeaf* const now = table_.overlay().find(leaf);
+        if (now != nullptr && !change_copy(leaf, *now)) return false;
+    }
+    return true;
+}
+
+bool ChunkEncoder::change_copy(uint32_t leaf, const RowLeaf& now) {
+    RowLeaf before(0);
+    old_->fill(leaf, before);
+    bool fits = before.alive == now.alive;
+    for (uint64_t left = now.alive; left != 0 && fits; left &= left - 1) {
+        const auto slot = static_cast<uint32_t>(std::countr_zero(left));
+        const uint32_t place = leaf * RowLeaf::kRows % kRowChunk + slot;
+        GRAPE_DCHECK(place < rows_);
+        const auto put = [&](uint32_t number, uint64_t value) {
+            const RowFile::Column column = columns_[number];
+            uint64_t field = value - column.base - uint64_t{place} * column.counts;
+            for (size_t at = column.end - column.width; at < column.end; ++at, field >>= 8)
+                (*copied_)[place * record_bytes() + at] = static_cast<char>(field);
+            fits = fits && field == 0;
+        };
+        fits = before.ids[slot] == now.ids[slot] &&
+               before.ids[slot].spelling() == now.ids[slot].spelling();
+        put(kRowVersion, now.versions[slot]);
+        put(kPayloadVersion, now.payload_versions[slot]);
+        for (size_t vector = 0; vector < table_.vectors(); ++vector) {
+            const Location location = now.locations[slot * size_t{table_.vectors()} + vector];
+            put(column_count(vector), location.segment);
+            if (!location.none()) put(column_count(vector) + 1, location.position);
+        }
+    }
+    return fits;
+}
+
 void ChunkEncoder::gather(uint32_t chunk) {
+    if (copy(chunk)) return;
+    copied_.reset();
     const std::span values(values_.get(), count_);
     for (ColumnValues& each : values) each.clear();
     strings_.clear();
@@ -162,7 +218,9 @@ void ChunkEncoder::gather(uint32_t chunk) {
     columns_.clear();
     uint16_t end = 0;
     for (const ColumnValues& each : values) {
-        RowFile::Column& column = columns_.emplace_back(each.fit());
+        const bool is_position =
+            columns_.size() > kLocations && columns_.size() % 2 != kLocations % 2;
+        RowFile::Column& column = columns_.emplace_back(each.fit(is_position));
         column.end = end = static_cast<uint16_t>(end + column.width);
     }
 }
@@ -174,6 +232,7 @@ std::string ChunkEncoder::numbers() const {
         base::append_le(out, column.base);
         out.push_back(static_cast<char>(column.width + kCounts * column.counts));
     }
+    if (copied_) return out + *copied_;
     const size_t records_at = out.size();
     out.resize(number_bytes());
     for (size_t i = 0; i < count_; ++i)
@@ -224,8 +283,9 @@ bool has_sound_ids(const RowFile::Chunk& chunk) {
 // The directory comes first and contains the size of each chunk. Each chunk is therefore gathered
 // twice, rather than keeping all encoded chunks in memory.
 Status write_row_file(storage::BlobWriter& out, const RowTable& table,
-                      const std::vector<uint32_t>& vector_ids,
-                      const std::vector<uint32_t>& chunks) {
+                      const std::vector<uint32_t>& vector_ids, const std::vector<uint32_t>& chunks,
+                      const RowFiles* old) {
+    GRAPE_DCHECK(old == nullptr || old == table.base().get());
     std::string head;
     base::append_le(head, kMagic);
     base::append_le(head, kVersion);
@@ -236,7 +296,7 @@ Status write_row_file(storage::BlobWriter& out, const RowTable& table,
     for (const uint32_t id : vector_ids) base::append_le(head, id);
     head.resize(align_up(head.size()), '\0');
     uint64_t offset = head.size() + kChunkEntryBytes * chunks.size();
-    ChunkEncoder encoder(table);
+    ChunkEncoder encoder(table, old);
     for (const uint32_t chunk : chunks) {
         encoder.gather(chunk);
         base::append_le(head, chunk);
@@ -268,11 +328,13 @@ Result<std::shared_ptr<const RowFile>> RowFile::open(std::shared_ptr<storage::Bl
 Status RowFile::parse(base::Bytes content) {
     const Status malformed = Status::make_corrupt("row file ", file_number(), " is malformed");
     base::ByteReader in(base::as_text(content));
-    const auto magic = in.le<uint32_t>(), version = in.le<uint32_t>(), vectors = in.le<uint32_t>();
+    const auto magic = in.le<uint32_t>();
+    version_ = in.le<uint32_t>();
+    const auto vectors = in.le<uint32_t>();
     high_ = in.le<uint32_t>();
     live_ = in.le<uint32_t>();
     const auto count = in.le<uint32_t>();
-    if (magic != kMagic || (version != kVersion && version != kFixedVersion) ||
+    if (magic != kMagic || (version_ != kVersion && version_ != kFixedVersion) ||
         vectors > base::limits::vectors_per_collection_max) {
         return malformed;
     }
@@ -280,12 +342,12 @@ Status RowFile::parse(base::Bytes content) {
     in.bytes(align_up(in.position()) - in.position());
     if (!in.ok() || live_ > high_ || count > in.remaining() / kChunkEntryBytes) return malformed;
     for (uint32_t i = 0; i < count; ++i) {
-        if (!parse_chunk(in, content, version)) return malformed;
+        if (!parse_chunk(in, content)) return malformed;
     }
     return {};
 }
 
-bool RowFile::parse_chunk(base::ByteReader& in, base::Bytes content, uint32_t version) {
+bool RowFile::parse_chunk(base::ByteReader& in, base::Bytes content) {
     Chunk& chunk = chunks_.emplace_back();
     chunk.number = in.le<uint32_t>();
     chunk.rows = in.le<uint32_t>();
@@ -300,7 +362,7 @@ bool RowFile::parse_chunk(base::ByteReader& in, base::Bytes content, uint32_t ve
     if (chunk.rows == 0) return true;
     base::ByteReader body(base::as_text(content.subspan(static_cast<size_t>(offset))));
     chunk.columns.resize(column_count(vector_ids_.size()));
-    read_columns(body, version, chunk);
+    read_columns(body, version_, chunk);
     const uint64_t bytes = uint64_t{chunk.rows} * chunk.record_bytes;
     if (!body.ok() || bytes + chunk.string_bytes > body.remaining()) return false;
     chunk.records = content.data() + offset + body.position();
@@ -321,8 +383,11 @@ std::shared_ptr<const RowFiles> RowFiles::make(std::vector<std::shared_ptr<const
             const auto before = static_cast<size_t>(std::ranges::find(there, id) - there.begin());
             segments.push_back(before == there.size() ? 0 : column_count(before));
         }
+        const bool is_copyable = file->format_version() == kVersion && there == vector_ids;
         for (const RowFile::Chunk& chunk : file->chunks()) {
             if (chunk.number >= out->parts_.size()) out->parts_.resize(chunk.number + 1);
+            out->copyable_.resize(out->parts_.size());
+            out->copyable_[chunk.number] = is_copyable && chunk.rows != 0 ? &chunk : nullptr;
             out->parts_[chunk.number] = {chunk.rows,           chunk.record_bytes, chunk.records,
                                          chunk.columns.data(), segments.data(),    chunk.strings};
         }

@@ -52,16 +52,17 @@ class RowFile {
     // The vectors for which the file has locations. Vectors may have been created or deleted since.
     const std::vector<uint32_t>& vector_ids() const { return vector_ids_; }
     size_t bytes() const { return content_.bytes().size(); }
+    uint32_t format_version() const { return version_; }
 
   private:
     base::Status parse(base::Bytes content);
     // Returns false if the chunk is malformed.
-    bool parse_chunk(base::ByteReader& in, base::Bytes content, uint32_t version);
+    bool parse_chunk(base::ByteReader& in, base::Bytes content);
     std::shared_ptr<storage::Blob> blob_;
     storage::BlobView content_;
     std::vector<uint32_t> vector_ids_;
     std::vector<Chunk> chunks_;
-    uint32_t high_ = 0, live_ = 0;
+    uint32_t version_ = 0, high_ = 0, live_ = 0;
 };
 
 // The rows of a shard as stored in all its row files. make() expects the oldest file first, and the
@@ -88,6 +89,10 @@ class RowFiles final : public RowBase {
         base::system::prefetch(part.records + size_t{row % kRowChunk} * part.record_bytes);
     }
     const std::vector<std::shared_ptr<const RowFile>>& files() const { return files_; }
+    // The valid version of a chunk, if it has rows and the columns of a new file. Otherwise null.
+    const RowFile::Chunk* copyable_chunk(uint32_t number) const {
+        return number < copyable_.size() ? copyable_[number] : nullptr;
+    }
 
   private:
     // The valid version of a chunk.
@@ -104,13 +109,15 @@ class RowFiles final : public RowBase {
     std::vector<std::shared_ptr<const RowFile>> files_;
     std::vector<std::vector<uint32_t>> segment_columns_;  // by file
     std::vector<Part> parts_;                             // by number of the chunk
+    std::vector<const RowFile::Chunk*> copyable_;         // the same
     uint32_t high_ = 0;
 };
 
 // Writes the given chunks of the table, whose vectors have these ids. Every vector of their rows
-// must already be in a vector file, not in an in-memory segment.
+// must already be in a vector file, not in an in-memory segment. `old` is the base of the table, or
+// null. Its chunks are copied where that is possible, which is far faster than encoding them.
 base::Status write_row_file(storage::BlobWriter& out, const RowTable& table,
                             const std::vector<uint32_t>& vector_ids,
-                            const std::vector<uint32_t>& chunks);
+                            const std::vector<uint32_t>& chunks, const RowFiles* old);
 
 }  // namespace grape::engine::snapshot

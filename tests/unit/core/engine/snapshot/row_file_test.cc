@@ -66,7 +66,8 @@ class RowFileTest : public testing::Test {
     std::shared_ptr<storage::Blob> write(const RowTable& table,
                                          const std::vector<uint32_t>& chunks) {
         auto out = blobs_->create(++last_, storage::BlobKind::rows);
-        EXPECT_TRUE(write_row_file(**out, table, kVectorIds, chunks).ok());
+        const auto* const old = static_cast<const RowFiles*>(table.base().get());
+        EXPECT_TRUE(write_row_file(**out, table, kVectorIds, chunks, old).ok());
         return finish(**out);
     }
     std::shared_ptr<storage::Blob> write_raw(std::string_view content) {
@@ -143,6 +144,34 @@ TEST_F(RowFileTest, the_newest_file_that_has_a_chunk_wins) {
             ASSERT_EQ(files.back()->chunks().size(), changed.size());
             expect_equal(table_over(files), next);
         }
+    }
+}
+
+// Numbers of all sizes, so that some fit into the columns of the old chunk, and others do not.
+TEST_F(RowFileTest, copied_chunks_get_the_changes_of_their_rows) {
+    std::mt19937_64 random(1);
+    const auto number = [&random] {
+        return static_cast<uint32_t>(random() >> (random() % 8 == 0 ? 32 + random() % 32 : 56));
+    };
+    RowTable table(kVectors);
+    for (uint32_t row = 0; row < 4500; ++row)
+        table.insert(row, payload::PointId::uuid_of_halves(1, row, 0), 1);
+    for (int round = 0; round < 120; ++round) {
+        const uint64_t edit = base::next_writer();
+        const auto row = static_cast<uint32_t>(random() % 4600);
+        if (const uint64_t kind = random() % 8; kind < 3 || !table.alive(row)) {
+            if (table.alive(row)) table.remove(row, edit);
+            if (kind == 0) continue;
+            table.insert(row, payload::PointId::uuid_of_halves(kind, row, random() % 2), edit);
+        }
+        table.set_version(row, number(), edit);
+        table.set_payload_version(row, number(), edit);
+        table.set_location(row, random() % kVectors,
+                           random() % 4 == 0 ? Location() : Location{1 + number() / 2, number()},
+                           edit);
+        const RowTable next = table_over({RowFile::open(write(table, all_chunks(table))).value()});
+        ASSERT_NO_FATAL_FAILURE(expect_equal(next, table)) << round;
+        table = next;
     }
 }
 
