@@ -79,22 +79,29 @@ bool waits_for_partitions(const IndexChoice& choice) {
 }  // namespace
 
 bool IndexChoice::has_outgrown_graphs() const {
-    if (vectors < partition_vectors_min(sizes, settings) || !can_partition(settings)) return false;
+    // A collection that hovers around the minimum must not get a new graph at each dip.
+    const bool has_tried_links = vectors_until_graph() != 0;
+    const uint64_t least =
+        partition_vectors_min(sizes, settings) / (has_tried_links && !parts.graph ? 2 : 1);
+    if (vectors < least || !can_partition(settings)) return false;
     if (settings.method != dense::Settings::Method::automatic) {
         return settings.method == dense::Settings::Method::partitions;
     }
-    return vectors_until_graph() > vectors - segments.indexed() ||
-           !fits_graph(*this, sizes.graph_bytes_max);
+    return has_tried_links || !fits_graph(*this, sizes.graph_bytes_max);
 }
 
-// Partitions have no packing, so a collection that asks for one keeps its graph.
-uint32_t IndexChoice::vectors_until_graph() const {
+// Partitions have no packing, and a graph with one says nothing about one without.
+uint64_t IndexChoice::vectors_until_graph() const {
     if (settings.packing != vector::codes::Packing::none) return 0;
-    if (parts.graph)
-        return parts.graph->segment->recall().links_pay ? 0 : parts.graph->segment->count();
-    return parts.partitions.empty()
-               ? 0
-               : parts.partitions.parts().back().file->facts().vectors_until_graph;
+    const auto rest = [](uint64_t all, uint64_t added) { return all - std::min(all, added); };
+    if (parts.graph) {
+        const graph::GraphSegment& graph = *parts.graph->segment;
+        const bool stays = graph.recall().links_pay || graph.is_packed();
+        return stays ? 0 : rest(graph.count(), count_unindexed(segments));
+    }
+    if (parts.partitions.empty()) return 0;
+    return rest(parts.partitions.parts().back().file->facts().vectors_until_graph,
+                vectors - segments.indexed());
 }
 
 bool is_unusable(const dense::GraphState& graph) {

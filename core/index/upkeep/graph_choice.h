@@ -32,8 +32,8 @@ struct IndexChoice {
     // are_partitions_due() too.
     bool has_outgrown_graphs() const;
     // If the links of the last graph did not pay, the next one is tried when as many vectors as it
-    // had are new or replaced. Returns how many are still missing, without the unindexed ones.
-    uint32_t vectors_until_graph() const;
+    // had are new or replaced. Returns how many are still missing.
+    uint64_t vectors_until_graph() const;
     // Whether the next partitions take all vectors, and the graph ends when they are complete.
     bool is_graph_replaced() const;
     // Whether the vectors in files that no index has are enough for a new file, and a part of the
@@ -62,7 +62,7 @@ struct IndexChoice {
     bool is_worn(const cells::CellSet::Part& part) const;
 
     // Whether the graph has deleted nodes, and too few vectors remain to replace it, or whether it
-    // is useless and a new one would be too large. With `erases`, one deleted node is enough.
+    // is useless and partitions take its place. With `erases`, one deleted node is enough.
     bool is_graph_obsolete(bool erases = false) const;
     // Whether too few vectors remain in the partitions, their multi-vectors are to have no index,
     // or the graph and the cells of tenants have all their vectors.

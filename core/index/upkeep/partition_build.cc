@@ -137,6 +137,7 @@ Status PartitionBuild::try_extending(const std::shared_ptr<const CellFile>& old)
         return {};
     // The cells next to a graph are too coarse to take its place.
     if (facts.use == cells::CellUse::selections && choice_.has_only_partitions()) return {};
+    if (ends_graph_ && facts.use == cells::CellUse::walks && facts.use != use()) return {};
     if (facts.use == cells::CellUse::walks_with_copies && vector_.settings.is_small) return {};
     // While the data drifts, splits add cells and deletions empty others.
     GRAPE_ASSIGN(const uint32_t cells, builder_.count_cells(all * width_, facts.use));
@@ -195,9 +196,6 @@ Status PartitionBuild::run() {
         if (has_split) facts_.clustered = std::max(facts_.clustered, wanted_.count());
     }
     facts_.entries = plan_.entries;
-    const uint32_t left = choice_.vectors_until_graph();
-    const uint64_t fresh = ends_graph_ ? 0 : wanted_.count() - replaced_rows_;
-    facts_.vectors_until_graph = fresh < left ? left - static_cast<uint32_t>(fresh) : 0;
     std::vector<cells::Place> places;
     uint64_t entries = 0;
     for (const SegmentView& segment : choice_.segments.all) {
@@ -229,6 +227,10 @@ Status PartitionBuild::write_slice(std::span<const cells::Place> places, uint64_
     if (!vector_.settings.is_dense()) facts_.multi_vectors = kept_.count();
     if (is_done && (ends_graph_ || !choice_.parts.graph))
         facts_.complete_files = static_cast<uint16_t>(staying_ + 1);
+    // The rows that the slice lacks will be subtracted again.
+    if (const uint64_t left = choice_.vectors_until_graph(); left != 0)
+        facts_.vectors_until_graph = static_cast<uint32_t>(
+            std::min(choice_.vectors, left + wanted_.count() - kept_.count()));
     GRAPE_TRY(writer.finish(vector_.settings.id, facts_, kept_));
     GRAPE_ASSIGN(const std::shared_ptr<CellFile> file, open_cells(host_, vector_, *out_));
     // Until a slice is better than what it replaces, it only serves a restart.
