@@ -126,6 +126,9 @@ void Scanner::add_some(std::span<const uint32_t> indexes) {
     const uint8_t* const entries = runs_[run_].entries;
     const float base = runs_[run_].base, margin = runs_[run_].margin;
     const size_t entry_bytes = entry_bytes_;
+    // Without a bound, every entry needs its item.
+    for (const uint32_t index : indexes.first(bound_ == HUGE_VALF ? indexes.size() : 0))
+        base::system::prefetch(runs_[run_].items + size_t{4} * index);
     while (!indexes.empty()) {
         const size_t first = size_, count = std::min<size_t>(indexes.size(), kBatchEntries - first);
         for (size_t i = 0; i < count; ++i) {

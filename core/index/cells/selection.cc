@@ -56,19 +56,8 @@ Selection::Selection(const CellSet& set, std::shared_ptr<const field::RowBitset>
 // The places of the selected homes in their cell. They are valid until the next call.
 std::span<const uint32_t> Selection::indexes_in(const Cell& cell) {
     const CellFile& file = *cell.part->file;
-    const uint32_t size = file.cells()[cell.number].homes;
-    const uint32_t end = cell.part->first_home + file.home_ends()[cell.number], first = end - size;
-    if (indexes_.size() < size) indexes_.resize(2 * size_t{size});
-    uint32_t* out = indexes_.data();
-    const uint64_t* const words = homes_->words().data();
-    for (uint64_t at = first; at < end; at = (at | 63) + 1) {
-        uint64_t word = words[at / 64] >> at % 64;
-        if (end - at < 64) word &= (uint64_t{1} << (end - at)) - 1;
-        for (; word != 0; word &= word - 1)
-            *out++ =
-                static_cast<uint32_t>(at - first) + static_cast<uint32_t>(std::countr_zero(word));
-    }
-    return {indexes_.data(), out};
+    const uint32_t end = cell.part->first_home + file.home_ends()[cell.number];
+    return homes_->list_from(end - file.cells()[cell.number].homes, end, indexes_);
 }
 
 void Selection::rank_cells(Scanner& scanner, float deviations) {

@@ -13,8 +13,8 @@ namespace {
 constexpr size_t kWordsOfBlock = 64;
 
 // How many rows a word has is hard to predict, so each step writes four without a branch. `out`
-// needs room for four more rows than there are.
-[[gnu::always_inline]] inline uint32_t* list_words(std::span<const uint64_t> words, size_t first,
+// needs room for four more rows than there are. `first` is the number for the first bit.
+[[gnu::always_inline]] inline uint32_t* list_words(std::span<const uint64_t> words, uint32_t first,
                                                    uint32_t* out) {
     uint32_t used[kWordsOfBlock];
     size_t size = 0;
@@ -24,7 +24,7 @@ constexpr size_t kWordsOfBlock = 64;
     }
     for (const uint32_t i : std::span(used, size)) {
         uint64_t word = words[i];
-        const auto row = static_cast<uint32_t>((first + i) * 64);
+        const uint32_t row = first + i * 64;
         uint32_t* const end = out + std::popcount(word);
         do {
 #pragma GCC unroll 4
@@ -45,10 +45,18 @@ constexpr size_t kWordsOfBlock = 64;
 }
 
 [[gnu::target("popcnt,bmi")]] uint32_t* list_with_instructions(std::span<const uint64_t> words,
-                                                               size_t first, uint32_t* out) {
+                                                               uint32_t first, uint32_t* out) {
     return list_words(words, first, out);
 }
 #endif
+
+uint32_t* list_block(std::span<const uint64_t> words, uint32_t first, uint32_t* out) {
+#if defined(__x86_64__) && !defined(__POPCNT__)
+    if (base::system::cpu_has(base::system::X86::bmi))
+        return list_with_instructions(words, first, out);
+#endif
+    return list_words(words, first, out);
+}
 
 }  // namespace
 
@@ -100,20 +108,33 @@ void RowBitset::and_not(const RowBitset& other) {
 
 std::vector<uint32_t> RowBitset::list(size_t count) const {
     GRAPE_DCHECK(count == this->count());
-    auto* add = +[](std::span<const uint64_t> words, size_t first, uint32_t* out) {
-        return list_words(words, first, out);
-    };
-#if defined(__x86_64__) && !defined(__POPCNT__)
-    if (base::system::cpu_has(base::system::X86::bmi)) add = list_with_instructions;
-#endif
     std::vector<uint32_t> rows(count + 4);
     uint32_t* out = rows.data();
     for (size_t first = 0; first < words_.size(); first += kWordsOfBlock) {
         const size_t end = std::min(first + kWordsOfBlock, words_.size());
-        if (any_of(first, end)) out = add(words().subspan(first, end - first), first, out);
+        if (any_of(first, end))
+            out = list_block(words().subspan(first, end - first), static_cast<uint32_t>(first * 64),
+                             out);
     }
     rows.resize(count);
     return rows;
+}
+
+std::span<const uint32_t> RowBitset::list_from(uint32_t first, uint32_t end,
+                                               std::vector<uint32_t>& buffer) const {
+    GRAPE_DCHECK(first < end && end <= size_);
+    if (buffer.size() < size_t{end - first} + 4) buffer.resize(size_t{end - first} + 4);
+    uint32_t* out = buffer.data();
+    const size_t last = (end - 1) / 64;
+    for (size_t at = first / 64; at <= last; at += kWordsOfBlock) {
+        uint64_t block[kWordsOfBlock];
+        const size_t size = std::min(kWordsOfBlock, last + 1 - at);
+        std::copy_n(&words_[at], size, block);
+        if (at == first / 64) block[0] &= UINT64_MAX << first % 64;
+        if (at + size > last) block[size - 1] &= UINT64_MAX >> (63 - (end - 1) % 64);
+        out = list_block({block, size}, static_cast<uint32_t>(at * 64) - first, out);
+    }
+    return {buffer.data(), out};
 }
 
 uint32_t RowBitset::count() const {

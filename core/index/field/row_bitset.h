@@ -48,6 +48,9 @@ class RowBitset {
     uint32_t next(uint32_t from) const;
     // Returns the rows in ascending order. `count` must be count().
     std::vector<uint32_t> list(size_t count) const;
+    // Returns those in [first, end), minus `first`, in a part of `buffer`.
+    std::span<const uint32_t> list_from(uint32_t first, uint32_t end,
+                                        std::vector<uint32_t>& buffer) const;
 
     template <typename Visit>
     void for_each(Visit&& visit) const {

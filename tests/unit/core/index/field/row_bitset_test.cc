@@ -61,6 +61,25 @@ TEST(RowBitset, finds_the_next_row) {
     EXPECT_EQ(RowBitset().next(0), 0u);
 }
 
+TEST(RowBitset, lists_any_range) {
+    std::mt19937 random(1);
+    std::vector<uint32_t> buffer;
+    for (int round = 0; round < 300; ++round) {
+        const auto size = static_cast<uint32_t>(1 + random() % (round % 4 == 0 ? 20'000 : 200));
+        const auto first = static_cast<uint32_t>(random() % size);
+        const auto end = static_cast<uint32_t>(first + 1 + random() % (size - first));
+        RowBitset bitset(size);
+        std::vector<uint32_t> wanted;
+        for (uint32_t row = 0, one_in = 1u << round % 7; row < size; ++row) {
+            if (random() % one_in != 0) continue;
+            bitset.set(row);
+            if (row >= first && row < end) wanted.push_back(row - first);
+        }
+        const std::span<const uint32_t> found = bitset.list_from(first, end, buffer);
+        EXPECT_EQ(std::vector(found.begin(), found.end()), wanted) << round;
+    }
+}
+
 TEST(RowBitset, combines_sets_of_any_sizes) {
     const uint64_t seed = 20261121;
     std::printf("seed %llu\n", static_cast<unsigned long long>(seed));
