@@ -137,7 +137,8 @@ type CreateCollection struct {
 	// The share of the nearest points that searches should find, above 0 and up to 1. Default:
 	// about 0.99.
 	Recall float64
-	// The index of dense vectors. Default: "automatic", a graph if it fits into memory.
+	// The index of dense vectors. Default: "automatic", a graph if it fits into memory and is fast
+	// enough.
 	VectorIndex VectorIndex
 	// Memory for the results of recent searches, which are reused until a point changes.
 	ResultCacheBytes *uint64

@@ -76,7 +76,8 @@ struct CollectionConfig {
     // the share of the nearest points that searches should find, above 0 and up to 1; missing:
     // about 0.99
     std::optional<float> recall = std::nullopt;
-    // the index of dense vectors; missing: `"automatic"`, a graph if it fits into memory
+    // the index of dense vectors; missing: `"automatic"`, a graph if it fits into memory and is
+    // fast enough
     std::optional<VectorIndex> vector_index = std::nullopt;
     // memory for the results of recent searches, which are reused until a point changes; missing:
     // none

@@ -70,6 +70,7 @@ def test_links_stay_only_while_they_pay():
         assert same_share(points.search_many(uneven[count:]), points.search_many(uneven[count:], exact=True)) >= 0.97
     with grapedb.open("db") as db:
         points = db.collection("c")
+        points.delete(range(16_000, count))  # a little fewer than partitions need at first
         points.upsert(range(count // 2), usual[:count // 2])
         assert index_of(points) == "partitions" and db.info()["background"]["graphs_started"] == 0
         points.upsert(range(count // 2, count), usual[count // 2:count])

@@ -55,7 +55,7 @@ ABOUT = {
     "SparseVectorParams": "Settings of sparse vectors", "VectorDiff": "New settings of vectors",
     "SparseVectorDiff": "New settings of sparse vectors",
     "UpdateMode": "Which points an upsert writes: all, only new ones, or only those that exist",
-    "VectorIndex": "The index of dense vectors. With `Automatic`, it is a graph if that fits into memory",
+    "VectorIndex": "The index of dense vectors. With `Automatic`, it is a graph if that fits and is fast enough",
     "VectorParams": "Settings of vectors",
 }
 

@@ -70,7 +70,10 @@ export interface CollectionConfig {
    * 0.99.
    */
   recall?: number;
-  /** The index of dense vectors. Default: `"automatic"`, a graph if it fits into memory. */
+  /**
+   * The index of dense vectors. Default: `"automatic"`, a graph if it fits into memory and is fast
+   * enough.
+   */
   vector_index?: 'automatic' | 'graph' | 'partitions';
   /**
    * Memory for the results of recent searches, which are reused until a point changes. Default: none.
@@ -118,7 +121,10 @@ export interface CreateCollection {
    * 0.99.
    */
   recall?: number;
-  /** The index of dense vectors. Default: `"automatic"`, a graph if it fits into memory. */
+  /**
+   * The index of dense vectors. Default: `"automatic"`, a graph if it fits into memory and is fast
+   * enough.
+   */
   vector_index?: 'automatic' | 'graph' | 'partitions';
   /**
    * Memory for the results of recent searches, which are reused until a point changes. Default: none.

@@ -116,7 +116,7 @@ impl Encode for UpdateMode {
     }
 }
 
-/// The index of dense vectors. With `Automatic`, it is a graph if that fits into memory.
+/// The index of dense vectors. With `Automatic`, it is a graph if that fits and is fast enough.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum VectorIndex {
     /// `automatic`
@@ -365,7 +365,8 @@ impl<T> Call<'_, CreateCollection, T> {
         self
     }
 
-    /// The index of dense vectors. Default: `"automatic"`, a graph if it fits into memory.
+    /// The index of dense vectors. Default: `"automatic"`, a graph if it fits into memory and is
+    /// fast enough.
     pub fn vector_index(mut self, value: VectorIndex) -> Self {
         self.request.vector_index = Some(value);
         self

@@ -226,7 +226,7 @@ public final class Options {
         }
 
         /** The index of dense vectors. Default: {@code "automatic"}, a graph if it fits into
-         *  memory. */
+         *  memory and is fast enough. */
         public CreateCollection vectorIndex(VectorIndex value) {
             set("vector_index", value);
             return this;
