@@ -16,6 +16,21 @@ using vector::codes::kBatchEntries;
 
 constexpr float kNoValue = -std::numeric_limits<float>::infinity();
 
+float usual_level(uint32_t bits) {
+    return bits == 2 ? 1.1F : 0.5F;
+}
+
+// Writes up to seven more, into the spare places of a batch.
+void put_addresses(const uint8_t* first, size_t step, std::span<const uint8_t*> out) {
+    using Addresses = uintptr_t __attribute__((vector_size(2 * sizeof(uintptr_t))));
+    Addresses two = reinterpret_cast<uintptr_t>(first) + Addresses{0, step};
+    for (size_t at = 0; at < out.size(); at += 8) {
+#pragma GCC unroll 4
+        for (size_t i = 0; i < 8; i += 2, two += 2 * step)
+            std::memcpy(static_cast<void*>(out.data() + at + i), &two, sizeof(two));
+    }
+}
+
 }  // namespace
 
 Scanner::Scanner(const Space& space, bool by_product)
@@ -69,17 +84,36 @@ void Scanner::collect(std::vector<float>& out, float deviations) {
     deviations_ = deviations;
 }
 
+// Returns a copy of the point, minus the origin.
+float* Scanner::from_origin(const Frame& frame) {
+    rest_ = point_.values;
+    if (!by_product_)
+        vector::codes::search_kernels().subtract(point_.values.data(), frame.origin, rest_.size(),
+                                                 rest_.data());
+    return rest_.data();
+}
+
 void Scanner::make_query(Frame& frame) {
-    const vector::codes::SearchKernels& kernels = vector::codes::search_kernels();
-    const float* from = point_.values.data();
-    if (!by_product_) {
-        rest_.resize(space_.dim());
-        kernels.subtract(from, frame.origin, rest_.size(), rest_.data());
-        from = rest_.data();
-    }
     frame.tables.resize(vector::codes::table_bytes(space_.dim(), frame.bits));
-    frame.query = kernels.entry_query(from, space_.dim(), frame.bits, frame.tables.data());
+    frame.query = vector::codes::search_kernels().entry_query(from_origin(frame), space_.dim(),
+                                                              frame.bits, frame.tables.data());
     frame.query.per_a = by_product_ ? 0 : 1;
+    frame.screen = {};
+}
+
+// After the rotation, the first dimensions are a random sample of the terms of a product.
+void Scanner::make_screen(Frame& frame, uint32_t dims) {
+    float* const values = from_origin(frame);
+    const float times = static_cast<float>(space_.dim()) / static_cast<float>(dims);
+    const float of_sample = (times - 1) * space_.product(values, values);
+    for (float& value : std::span(values, dims)) value *= times;
+    frame.screen_tables.resize(vector::codes::table_bytes(dims, frame.bits));
+    frame.screen = vector::codes::search_kernels().entry_query(values, dims, frame.bits,
+                                                               frame.screen_tables.data());
+    frame.screen.per_a = frame.query.per_a;
+    frame.screen.numbers_at = frame.query.numbers_at;
+    const float of_steps = static_cast<float>(dims) * frame.screen.step * frame.screen.step / 12;
+    frame.screen_error = usual_level(frame.bits) * std::sqrt(of_sample + of_steps);
 }
 
 // Products need no origin, so the point itself stands for the one of all lists.
@@ -108,7 +142,7 @@ void Scanner::begin(const CodeList& list, const Estimate& centre, uint32_t numbe
     use(list);
     const float above = centre.likely - centre.least;
     const double squares = by_product_ ? length_ * length_ : std::max(centre.likely + above, 0.0F);
-    const float levels = (list.layout.bits == 2 ? 1.1F : 0.5F) * root_of_dim_;
+    const float levels = usual_level(list.layout.bits) * root_of_dim_;
     const float of_code = list.facts.spread * std::min(1.0F, deviations_ * per_root_);
     const float of_numbers = 0x1p-7F * std::min(1.0F, deviations_) * levels;
     const double of_step = deviations_ * frames_[0].query.step * levels * kRoundingError;
@@ -151,26 +185,49 @@ void Scanner::end_adding(size_t count) {
     if (size_ == kBatchEntries) flush();
 }
 
-// The addresses beyond the last entry are never used.
 void Scanner::add_first(uint32_t count) {
-    using Addresses = uintptr_t __attribute__((vector_size(2 * sizeof(uintptr_t))));
     using Floats = float __attribute__((vector_size(16)));
     const Floats bases = runs_[run_].base - Floats{}, margins = runs_[run_].margin - Floats{};
     for (const uint8_t* entry = runs_[run_].entries; count != 0;) {
         const size_t size = std::min(count, kBatchEntries - size_), step = entry_bytes_;
-        Addresses two = reinterpret_cast<uintptr_t>(entry) + Addresses{0, step};
-        for (size_t first = size_, end = size_ + size; first < end; first += 8) {
-            for (size_t i = first; i < first + 8; i += 2, two += 2 * step)
-                std::memcpy(static_cast<void*>(&batch_.entries[i]), &two, sizeof(two));
-            for (size_t i = first; i < first + 8; i += 4) {
-                std::memcpy(&batch_.bases[i], &bases, sizeof(bases));
-                std::memcpy(&batch_.margins[i], &margins, sizeof(margins));
-            }
+        put_addresses(entry, step, {batch_.entries + size_, size});
+        for (size_t i = size_, end = size_ + size; i < end; i += 4) {
+            std::memcpy(&batch_.bases[i], &bases, sizeof(bases));
+            std::memcpy(&batch_.margins[i], &margins, sizeof(margins));
         }
         entry += size * step;
         count -= static_cast<uint32_t>(size);
         end_adding(size);
     }
+}
+
+void Scanner::add_screened(uint32_t count) {
+    constexpr uint32_t kStepBits = 8 * vector::codes::kEntryStepBytes, kJudgedMin = 256;
+    Frame& frame = frames_[0];
+    const uint32_t dims =
+        (space_.dim() * frame.bits < 6 * kStepBits ? 1 : 2) * kStepBits / frame.bits;
+    if (3 * dims > space_.dim() || bound_ == HUGE_VALF || 3 * passed_ > screened_ + kJudgedMin)
+        return add_first(count);
+    if (frame.screen.compare == nullptr) make_screen(frame, dims);
+    const Run run = runs_[run_];
+    const float added = deviations_ * frame.screen_error;
+    vector::codes::EntryBatch batch;
+    std::ranges::fill(batch.bases, run.base);
+    std::ranges::fill(batch.margins, std::sqrt(run.margin * run.margin + added * added));
+    for (uint32_t first = 0; first < count; first += kBatchEntries) {
+        const uint32_t size = std::min(kBatchEntries, count - first);
+        put_addresses(run.entries + first * entry_bytes_, entry_bytes_, {batch.entries, size});
+        std::fill(batch.entries + size, batch.entries + kBatchEntries, run.entries);
+        float least[kBatchEntries];
+        uint32_t indexes[kBatchEntries];
+        size_t passed = 0;
+        for (uint64_t near = frame.screen.compare(frame.screen, batch, {size, bound_}, least);
+             near != 0; near &= near - 1)
+            indexes[passed++] = first + static_cast<uint32_t>(std::countr_zero(near));
+        add_some({indexes, passed});
+        passed_ += passed;
+    }
+    screened_ += count;
 }
 
 void Scanner::flush() {

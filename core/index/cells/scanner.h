@@ -48,6 +48,9 @@ class Scanner {
     // Also prefetches them.
     void add_some(std::span<const uint32_t> indexes);
     void add_first(uint32_t count);
+    // The same for entries of which most are far beyond the bound. The start of each code *screens*
+    // them, unless that has ruled out too few.
+    void add_screened(uint32_t count);
     void flush();
     // Prefetches these bytes while the next entries are compared, and the rest of the last ones
     // now.
@@ -60,6 +63,10 @@ class Scanner {
         uint32_t bits = 0;
         graph::AlignedBytes tables;
         vector::codes::EntryQuery query;
+        // Made at their first use. The error is the standard deviation that screening adds.
+        graph::AlignedBytes screen_tables;
+        vector::codes::EntryQuery screen;
+        float screen_error = 0;
     };
     // The entries of one list.
     struct Run {
@@ -70,7 +77,9 @@ class Scanner {
     };
 
     void use(const CodeList& list);
+    float* from_origin(const Frame& frame);
     void make_query(Frame& frame);
+    void make_screen(Frame& frame, uint32_t dims);
     void end_adding(size_t count);
     void append(uint64_t near, const float* least);
 
@@ -86,6 +95,7 @@ class Scanner {
     std::vector<float>* values_ = nullptr;
     float bound_ = 0, deviations_ = 0;
     base::Bytes expected_;
+    uint64_t screened_ = 0, passed_ = 0;  // entries
 
     // All waiting entries belong to the first frame.
     size_t entry_bytes_ = 0;

@@ -183,7 +183,7 @@ Status UnindexedVectors::search(std::span<const SegmentView> segments, const Fla
             end = block->end;
             if (!block->list) continue;
             scanner.begin(*block->list, scanner.centre_of(*block->list), number);
-            scanner.add_first(block->list->facts.count);
+            scanner.add_screened(block->list->facts.count);
             GRAPE_TRY(candidates.limit());
         }
         scanner.flush();

@@ -78,6 +78,52 @@ TEST(Scanner, gives_each_entry_its_item_and_rarely_a_least_value_above_the_true_
     }
 }
 
+// Every tenth point is near the query, and all of these lie just within the bound.
+TEST(Scanner, screens_out_hardly_any_entry_within_the_bound) {
+    constexpr uint32_t kCount = 3001;
+    std::mt19937 random(3);
+    std::normal_distribution<float> normal;
+    for (const auto& [dim, by_product] :
+         {std::pair(200U, false), {384, false}, {384, true}, {900, false}}) {
+        const Space space({vector::Datatype::f32, vector::Distance::euclid, dim});
+        const ListLayout layout = ListLayout::of_vectors(dim);
+        std::vector<float> query(dim), centre(dim, 0.1F);
+        for (float& value : query) value = normal(random);
+        const float squares = space.product(query.data(), query.data());
+        EntryEncoder encoder(space, layout);
+        std::vector<uint8_t> bytes(kCount * layout.loose_bytes());
+        std::vector<const uint8_t*> loose;
+        for (uint32_t i = 0; i < kCount; ++i) {
+            // The query times 0.7, or times 0, plus a part at a right angle with a fixed length.
+            Point point{query};
+            for (float& value : point.values) value = normal(random);
+            const float along = space.product(query.data(), point.values.data()) / squares;
+            for (size_t d = 0; d < dim; ++d) point.values[d] -= along * query[d];
+            const float times =
+                0.7F * std::sqrt(squares / space.product(point.values.data(), point.values.data()));
+            for (size_t d = 0; d < dim; ++d)
+                point.values[d] = times * point.values[d] + (i % 10 == 0 ? 0.7F : 0) * query[d];
+            loose.push_back(&bytes[i * layout.loose_bytes()]);
+            encoder.encode(point, bytes_of(centre.data()), bytes_of(centre.data()), i,
+                           &bytes[i * layout.loose_bytes()]);
+        }
+        const OwnList own = make_list(space, layout, bytes_of(centre.data()), loose, kCount);
+        const CodeList list{layout, own.facts, own.bytes.data(), own.bytes.data()};
+        Scanner scanner(space, by_product);
+        scanner.point().values = query;
+        scanner.start();
+        std::vector<Estimate> found;
+        scanner.collect(found, (by_product ? -1.4 : 0.58) * squares, 2.8F);
+        scanner.begin(list, scanner.centre_of(list));
+        scanner.add_screened(kCount);
+        scanner.flush();
+        SCOPED_TRACE(dim);
+        EXPECT_TRUE(std::ranges::all_of(found, [](auto each) { return each.item % 10 == 0; }));
+        EXPECT_GE(found.size(), 298U);
+        EXPECT_LE(found.size(), 301U);
+    }
+}
+
 TEST(Tournament, gives_the_lowest_value_that_was_added_and_not_taken) {
     std::mt19937 random(2);
     Tournament tournament;
