@@ -12,6 +12,7 @@ import time
 
 import grapedb
 import numpy as np
+import pytest
 from directory_test import raises
 
 DIM = 16
@@ -193,6 +194,23 @@ def test_no_deleted_id_remains():
         db.delete_collection("c")
         db.erase_deleted()
         assert not on_disk("db", dead + [each.encode()[:MARK] for each in live])
+
+
+@pytest.mark.parametrize("flushes", [False, True])
+def test_no_deleted_id_remains_in_an_old_version_of_a_large_table(flushes):
+    dice = random.Random(1)
+    ids = [base64.b85encode(dice.randbytes(16)).decode() for _ in range(25_000)]
+    with grapedb.open("db", durability="none", background=False) as db:
+        points = db.create_collection("c", dim=128)
+        for part in (ids[:4000], ids[4000:-1]):  # two files, so that erasing rewrites few of the vectors
+            points.upsert(part, np.ones((len(part), 128), "float32"))
+            db.flush()
+        points.delete([ids[7]])
+        points.upsert(ids[-1:], np.ones((1, 128), "float32"))
+        if flushes:
+            db.flush()
+        db.erase_deleted()
+        assert not on_disk("db", [ids[7].encode()[:MARK]]) and points.count() == len(ids) - 1
 
 
 def filled(db, count, name="c", dim=DIM):

@@ -193,7 +193,7 @@ std::vector<CompactionPlan> plans_for_deleted_data(uint32_t collection,
         }
     }
     const bool has_old_rows =
-        state.row_files != nullptr && state.row_files->live() > state.rows.live();
+        state.row_files != nullptr && state.row_files->has_ids_beyond(state.rows);
     if (has_old_rows || has_scattered_field(state) || has_outdated_field_data(state)) {
         if (plans.empty()) plans.push_back({collection, {}});
         plans.back().all_indexes = true;

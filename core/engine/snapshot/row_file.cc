@@ -153,7 +153,8 @@ class ChunkEncoder {
 };
 
 // Scattered updates change a few rows in each chunk of a large table. Returns false if a point has
-// come or gone, or a new number does not fit into its column.
+// come or gone, or a new number does not fit into its column. After many changes, a new encoding
+// takes no longer, and may be narrower.
 bool ChunkEncoder::copy(uint32_t chunk) {
     const RowFile::Chunk* const old = old_ != nullptr ? old_->copyable_chunk(chunk) : nullptr;
     if (old == nullptr) return false;
@@ -163,9 +164,9 @@ bool ChunkEncoder::copy(uint32_t chunk) {
     strings_.assign(old->strings, old->string_bytes);
     copied_.emplace(reinterpret_cast<const char*>(old->records), size_t{rows_} * record_bytes());
     constexpr uint32_t kLeaves = kRowChunk / RowLeaf::kRows;
-    for (uint32_t leaf = chunk * kLeaves; leaf < (chunk + 1) * kLeaves; ++leaf) {
+    for (uint32_t leaf = chunk * kLeaves, changed = 0; leaf < (chunk + 1) * kLeaves; ++leaf) {
         const RowLeaf* const now = table_.overlay().find(leaf);
-        if (now != nullptr && !change_copy(leaf, *now)) return false;
+        if (now != nullptr && (++changed > kLeaves / 2 || !change_copy(leaf, *now))) return false;
     }
     return true;
 }
@@ -393,6 +394,25 @@ std::shared_ptr<const RowFiles> RowFiles::make(std::vector<std::shared_ptr<const
         }
     }
     return out;
+}
+
+bool RowFiles::has_ids_beyond(const RowTable& table) const {
+    GRAPE_DCHECK(table.base().get() == this);
+    for (const auto& file : files_) {
+        const std::shared_ptr<const RowFiles> alone = make({file}, {});
+        for (const RowFile::Chunk& chunk : file->chunks()) {
+            const bool is_valid = parts_[chunk.number].records == chunk.records;
+            const uint32_t first = chunk.number * kRowChunk, end = first + chunk.rows;
+            for (uint32_t start = first; start < end; start += RowLeaf::kRows) {
+                if (is_valid && table.overlay().find(start / RowLeaf::kRows) == nullptr) continue;
+                for (uint32_t row = start; row < std::min(start + RowLeaf::kRows, end); ++row) {
+                    if (alone->alive(row) && !(table.alive(row) && table.id(row) == alone->id(row)))
+                        return true;
+                }
+            }
+        }
+    }
+    return false;
 }
 
 struct RowFiles::Record {

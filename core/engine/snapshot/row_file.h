@@ -89,6 +89,9 @@ class RowFiles final : public RowBase {
         base::system::prefetch(part.records + size_t{row % kRowChunk} * part.record_bytes);
     }
     const std::vector<std::shared_ptr<const RowFile>>& files() const { return files_; }
+    // Whether any version of a chunk has an id that its row has lost since. This object must be the
+    // base of the table.
+    bool has_ids_beyond(const RowTable& table) const;
     // The valid version of a chunk, if it has rows and the columns of a new file. Otherwise null.
     const RowFile::Chunk* copyable_chunk(uint32_t number) const {
         return number < copyable_.size() ? copyable_[number] : nullptr;

@@ -87,8 +87,7 @@ struct EntryQuery {
     uint64_t (*compare)(const EntryQuery& query, const EntryBatch& batch, const EntryScan& scan,
                         float* least) = nullptr;
     const uint8_t* tables = nullptr;
-    // They differ only if the query is for the start of longer codes.
-    uint32_t code_bytes = 0, numbers_at = 0;
+    uint32_t code_bytes = 0;
     float step = 0;  // to whose multiples the values of the query were rounded
     float per_a = 1;
     float per_sum = 0, shift = 0;  // l * v = per_sum * the sum from the tables - shift

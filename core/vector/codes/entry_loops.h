@@ -91,7 +91,7 @@ template <class Lookup, class Sums>
 #pragma GCC unroll 4
     for (size_t part = 0; part < kParts; ++part) {
         const size_t place = first + part * kAtOnce;
-        const auto both = gather<typename Lookup::Words>(batch.entries + place, query.numbers_at,
+        const auto both = gather<typename Lookup::Words>(batch.entries + place, code_bytes,
                                                          std::make_index_sequence<kAtOnce>());
         Floats bases, margins;
         __builtin_memcpy(&bases, batch.bases + place, width);
@@ -150,7 +150,6 @@ EntryQuery query_with(const float* values, uint32_t dims, uint8_t* tables) {
     return {.compare = compare_batch<Lookup, Sums>,
             .tables = tables,
             .code_bytes = entry_code_bytes(dims, Sums::bits),
-            .numbers_at = entry_code_bytes(dims, Sums::bits),
             .step = step,
             .per_sum = step / Sums::scale,
             .shift = static_cast<float>(step * (middle * sum + offsets))};
