@@ -5,6 +5,7 @@
 #include <cmath>
 #include <cstring>
 #include <limits>
+#include <numeric>
 #include <utility>
 
 #include "core/base/system/prefetch.h"
@@ -101,19 +102,24 @@ void Scanner::make_query(Frame& frame) {
     frame.screen = {};
 }
 
-// After the rotation, the first dimensions are a random sample of the terms of a product.
-void Scanner::make_screen(Frame& frame, uint32_t dims) {
-    float* const values = from_origin(frame);
-    const float times = static_cast<float>(space_.dim()) / static_cast<float>(dims);
-    const float of_sample = (times - 1) * space_.product(values, values);
-    for (float& value : std::span(values, dims)) value *= times;
+// After the rotation, the last dimensions are nearly a random sample of the terms of a product; the
+// first ones are mixed less. If the sample has less than its share of the point, it counts more.
+void Scanner::make_screen(Frame& frame, uint32_t skipped_bytes) {
+    const uint32_t skipped = skipped_bytes * 8 / frame.bits, dims = space_.dim() - skipped;
+    float* const all = from_origin(frame);
+    const std::span<float> last(all + skipped, dims);
+    const float squares = space_.product(all, all);
+    const float own = std::inner_product(last.begin(), last.end(), last.begin(), 1e-36F);
+    const float fair = static_cast<float>(space_.dim()) / static_cast<float>(dims);
+    const float times = std::clamp(squares / own, fair, 2 * fair);
+    for (float& value : last) value *= times;
     frame.screen_tables.resize(vector::codes::table_bytes(dims, frame.bits));
-    frame.screen = vector::codes::search_kernels().entry_query(values, dims, frame.bits,
+    frame.screen = vector::codes::search_kernels().entry_query(last.data(), dims, frame.bits,
                                                                frame.screen_tables.data());
+    GRAPE_DCHECK(skipped_bytes + frame.screen.code_bytes == frame.query.code_bytes);
     frame.screen.per_a = frame.query.per_a;
-    frame.screen.numbers_at = frame.query.numbers_at;
     const float of_steps = static_cast<float>(dims) * frame.screen.step * frame.screen.step / 12;
-    frame.screen_error = usual_level(frame.bits) * std::sqrt(of_sample + of_steps);
+    frame.screen_error = usual_level(frame.bits) * std::sqrt((times - 1) * squares + of_steps);
 }
 
 // Products need no origin, so the point itself stands for the one of all lists.
@@ -202,22 +208,23 @@ void Scanner::add_first(uint32_t count) {
 }
 
 void Scanner::add_screened(uint32_t count) {
-    constexpr uint32_t kStepBits = 8 * vector::codes::kEntryStepBytes, kJudgedMin = 256;
+    constexpr uint32_t kStep = vector::codes::kEntryStepBytes, kJudgedMin = 256;
     Frame& frame = frames_[0];
-    const uint32_t dims =
-        (space_.dim() * frame.bits < 6 * kStepBits ? 1 : 2) * kStepBits / frame.bits;
-    if (3 * dims > space_.dim() || bound_ == HUGE_VALF || 3 * passed_ > screened_ + kJudgedMin)
+    const uint32_t code_bytes = frame.query.code_bytes;
+    if (code_bytes < 3 * kStep || bound_ == HUGE_VALF || 3 * passed_ > screened_ + kJudgedMin)
         return add_first(count);
-    if (frame.screen.compare == nullptr) make_screen(frame, dims);
+    const uint32_t skipped_bytes = code_bytes - (code_bytes < 6 * kStep ? kStep : 2 * kStep);
+    if (frame.screen.compare == nullptr) make_screen(frame, skipped_bytes);
     const Run run = runs_[run_];
+    const uint8_t* const ends = run.entries + skipped_bytes;
     const float added = deviations_ * frame.screen_error;
     vector::codes::EntryBatch batch;
     std::ranges::fill(batch.bases, run.base);
     std::ranges::fill(batch.margins, std::sqrt(run.margin * run.margin + added * added));
     for (uint32_t first = 0; first < count; first += kBatchEntries) {
         const uint32_t size = std::min(kBatchEntries, count - first);
-        put_addresses(run.entries + first * entry_bytes_, entry_bytes_, {batch.entries, size});
-        std::fill(batch.entries + size, batch.entries + kBatchEntries, run.entries);
+        put_addresses(ends + first * entry_bytes_, entry_bytes_, {batch.entries, size});
+        std::fill(batch.entries + size, batch.entries + kBatchEntries, ends);
         float least[kBatchEntries];
         uint32_t indexes[kBatchEntries];
         size_t passed = 0;

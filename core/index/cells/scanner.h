@@ -48,7 +48,7 @@ class Scanner {
     // Also prefetches them.
     void add_some(std::span<const uint32_t> indexes);
     void add_first(uint32_t count);
-    // The same for entries of which most are far beyond the bound. The start of each code *screens*
+    // The same for entries of which most are far beyond the bound. The end of each code *screens*
     // them, unless that has ruled out too few.
     void add_screened(uint32_t count);
     void flush();
@@ -79,7 +79,7 @@ class Scanner {
     void use(const CodeList& list);
     float* from_origin(const Frame& frame);
     void make_query(Frame& frame);
-    void make_screen(Frame& frame, uint32_t dims);
+    void make_screen(Frame& frame, uint32_t skipped_bytes);
     void end_adding(size_t count);
     void append(uint64_t near, const float* least);
 

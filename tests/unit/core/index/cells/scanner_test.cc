@@ -78,49 +78,62 @@ TEST(Scanner, gives_each_entry_its_item_and_rarely_a_least_value_above_the_true_
     }
 }
 
-// Every tenth point is near the query, and all of these lie just within the bound.
-TEST(Scanner, screens_out_hardly_any_entry_within_the_bound) {
-    constexpr uint32_t kCount = 3001;
-    std::mt19937 random(3);
+// Returns 0.7 times a random vector at a right angle to the query, which is as long and has zeros
+// in the same places, plus `share` times the query.
+std::vector<float> around(const Space& space, const std::vector<float>& query, float share,
+                          std::mt19937& random) {
     std::normal_distribution<float> normal;
-    for (const auto& [dim, by_product] :
-         {std::pair(200U, false), {384, false}, {384, true}, {900, false}}) {
-        const Space space({vector::Datatype::f32, vector::Distance::euclid, dim});
-        const ListLayout layout = ListLayout::of_vectors(dim);
-        std::vector<float> query(dim), centre(dim, 0.1F);
-        for (float& value : query) value = normal(random);
-        const float squares = space.product(query.data(), query.data());
-        EntryEncoder encoder(space, layout);
-        std::vector<uint8_t> bytes(kCount * layout.loose_bytes());
-        std::vector<const uint8_t*> loose;
-        for (uint32_t i = 0; i < kCount; ++i) {
-            // The query times 0.7, or times 0, plus a part at a right angle with a fixed length.
-            Point point{query};
-            for (float& value : point.values) value = normal(random);
-            const float along = space.product(query.data(), point.values.data()) / squares;
-            for (size_t d = 0; d < dim; ++d) point.values[d] -= along * query[d];
-            const float times =
-                0.7F * std::sqrt(squares / space.product(point.values.data(), point.values.data()));
-            for (size_t d = 0; d < dim; ++d)
-                point.values[d] = times * point.values[d] + (i % 10 == 0 ? 0.7F : 0) * query[d];
-            loose.push_back(&bytes[i * layout.loose_bytes()]);
-            encoder.encode(point, bytes_of(centre.data()), bytes_of(centre.data()), i,
-                           &bytes[i * layout.loose_bytes()]);
-        }
-        const OwnList own = make_list(space, layout, bytes_of(centre.data()), loose, kCount);
-        const CodeList list{layout, own.facts, own.bytes.data(), own.bytes.data()};
-        Scanner scanner(space, by_product);
-        scanner.point().values = query;
-        scanner.start();
-        std::vector<Estimate> found;
-        scanner.collect(found, (by_product ? -1.4 : 0.58) * squares, 2.8F);
-        scanner.begin(list, scanner.centre_of(list));
-        scanner.add_screened(kCount);
-        scanner.flush();
-        SCOPED_TRACE(dim);
-        EXPECT_TRUE(std::ranges::all_of(found, [](auto each) { return each.item % 10 == 0; }));
-        EXPECT_GE(found.size(), 298U);
-        EXPECT_LE(found.size(), 301U);
+    std::vector<float> out = query;
+    for (float& value : out) value = value == 0 ? 0 : normal(random);
+    const float squares = space.product(query.data(), query.data());
+    const float along = space.product(query.data(), out.data()) / squares;
+    for (size_t d = 0; d < out.size(); ++d) out[d] -= along * query[d];
+    const float times = 0.7F * std::sqrt(squares / space.product(out.data(), out.data()));
+    for (size_t d = 0; d < out.size(); ++d) out[d] = times * out[d] + share * query[d];
+    return out;
+}
+
+// Every tenth point lies just within the bound. The rotation spreads a part of the dimensions a
+// little unevenly, most of all with 832.
+void expect_screen_to_keep_near_points(uint32_t dim, uint32_t first, uint32_t end,
+                                       bool by_product) {
+    constexpr uint32_t kCount = 2001;
+    std::mt19937 random(dim + first);
+    std::normal_distribution<float> normal;
+    const Space space({vector::Datatype::f32, vector::Distance::euclid, dim});
+    const ListLayout layout = ListLayout::of_vectors(dim);
+    std::vector<float> query(dim), centre(dim, 0.01F);
+    for (uint32_t d = first; d < end; ++d) query[d] = normal(random);
+    EntryEncoder encoder(space, layout);
+    std::vector<uint8_t> bytes(kCount * layout.loose_bytes());
+    std::vector<const uint8_t*> loose;
+    Point point;
+    for (uint32_t i = 0; i < kCount; ++i) {
+        space.point_of_query(around(space, query, i % 10 == 0 ? 1 : 0, random).data(), point);
+        loose.push_back(&bytes[i * layout.loose_bytes()]);
+        encoder.encode(point, bytes_of(centre.data()), bytes_of(centre.data()), i,
+                       &bytes[i * layout.loose_bytes()]);
+    }
+    const OwnList own = make_list(space, layout, bytes_of(centre.data()), loose, kCount);
+    const CodeList list{layout, own.facts, own.bytes.data(), own.bytes.data()};
+    Scanner scanner(space, by_product);
+    space.point_of_query(query.data(), scanner.point());
+    scanner.start();
+    std::vector<Estimate> found;
+    const double squares = space.product(query.data(), query.data());
+    scanner.collect(found, (by_product ? -2 : 0.49) * squares, 2.8F);
+    scanner.begin(list, scanner.centre_of(list));
+    scanner.add_screened(kCount);
+    scanner.flush();
+    EXPECT_TRUE(std::ranges::all_of(found, [](auto each) { return each.item % 10 == 0; }));
+    EXPECT_NEAR(static_cast<double>(found.size()), 199, 2) << dim << " " << first << " " << end;
+}
+
+TEST(Scanner, screens_out_hardly_any_entry_within_the_bound) {
+    for (const uint32_t dim : {200U, 384U, 391U, 832U}) {
+        expect_screen_to_keep_near_points(dim, 0, dim, false);
+        expect_screen_to_keep_near_points(dim, 0, dim / 3, true);
+        expect_screen_to_keep_near_points(dim, dim - dim / 3, dim, false);
     }
 }
 
