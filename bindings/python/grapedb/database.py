@@ -135,7 +135,7 @@ class Database:
             change_feed_commits: Enables `Collection.changes()`, which keeps this many commits.
             recall: The share of the nearest points that searches should find. The default is about 0.99.
             vector_index: By default, dense vectors get a graph if it fits into memory and makes
-                searches faster, and otherwise partitions, which are slower but far smaller and quicker to build.
+                searches faster, and otherwise partitions, which are far smaller and quicker to build.
             small: Rounds `float32` vectors to one byte per dimension and uses the smallest index.
                 The collection then takes about a third of their size.
             result_cache_bytes: Keeps the results of recent searches in this much memory, until the

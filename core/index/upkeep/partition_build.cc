@@ -61,6 +61,7 @@ class PartitionBuild {
     size_t staying_ = 0;                    // the first parts
     RowBitset wanted_{vector_.rows_high};   // the rows of the finished file
     uint64_t replaced_rows_ = 0;            // those among them that the other parts have
+    uint64_t later_rows_ = 0;               // too new for the file
     std::shared_ptr<const CellFile> base_;  // to extend: an old file, a draft or the last slice
     RowBitset kept_{vector_.rows_high};     // the wanted rows whose entries it has
     uint64_t measured_rows_ = 0;            // of the last slice whose curve was measured
@@ -105,6 +106,7 @@ Status PartitionBuild::choose_rows(std::span<const CellSet::Part> replaced) {
                             : segment.partitioned.test(position);
             const bool stays =
                 has_entry ? staying_ != 0 && !moved.test(entry.row) : !is_in_graph && !takes_new_;
+            later_rows_ += !has_entry && entry.version > facts_.version ? 1 : 0;
             if (stays || entry.version > facts_.version) return Status();
             wanted_.set(entry.row);
             replaced_rows_ += has_entry ? 1 : 0;
@@ -230,7 +232,7 @@ Status PartitionBuild::write_slice(std::span<const cells::Place> places, uint64_
     // The rows that the slice lacks will be subtracted again.
     if (const uint64_t left = choice_.vectors_until_graph(); left != 0)
         facts_.vectors_until_graph = static_cast<uint32_t>(
-            std::min(choice_.vectors, left + wanted_.count() - kept_.count()));
+            std::min(choice_.vectors, left + later_rows_ + wanted_.count() - kept_.count()));
     GRAPE_TRY(writer.finish(vector_.settings.id, facts_, kept_));
     GRAPE_ASSIGN(const std::shared_ptr<CellFile> file, open_cells(host_, vector_, *out_));
     // Until a slice is better than what it replaces, it only serves a restart.
