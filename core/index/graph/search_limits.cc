@@ -5,11 +5,13 @@
 namespace grape::index::graph {
 namespace {
 
+constexpr float kDeviationsMost = 4;
+
 // Searches with a low `ef` prefer speed.
 float doubt_of(const StoppingRule& rule) {
-    constexpr float kDeviationsMin = 0.5F, kDeviationsMax = 4, kEfPerDeviation = 20;
+    constexpr float kDeviationsMin = 0.5F, kEfPerDeviation = 20;
     const auto spare = static_cast<float>(rule.ef - std::min(rule.ef, rule.rank));
-    return std::min(kDeviationsMin + spare / kEfPerDeviation, kDeviationsMax);
+    return std::min(kDeviationsMin + spare / kEfPerDeviation, kDeviationsMost);
 }
 
 }  // namespace
@@ -58,7 +60,10 @@ void SearchLimits::add_result(uint32_t distance, uint32_t node, float deviation)
     if (distance_ == UINT32_MAX) return;
     constexpr size_t kResultsMin = 10;
     const uint32_t most = pool_.distance_at(std::max(rank / 2, std::min(rank, kResultsMin)) - 1);
-    const float doubtful = static_cast<float>(most) + doubt_ * deviation_;
+    // Near copies share the error of their estimates, so a search would lose all of them at once.
+    const bool are_copies = 8 * static_cast<float>(most - pool_.distance_at(0)) < deviation_;
+    const float doubtful =
+        static_cast<float>(most) + (are_copies ? kDeviationsMost - margin : doubt_) * deviation_;
     estimate_ = std::max(static_cast<float>(distance_), doubtful) + 1;
     passing_estimate_ = std::max(passing_estimate_, doubtful);
 }
