@@ -290,17 +290,18 @@ def test_users_of_a_recommender_need_not_resemble_its_items():
             assert recall_of(points, queries.astype("float32")) >= 0.95, name
 
 
-def test_a_graph_of_version_0_3_answers_until_it_is_rebuilt():
+def test_a_collection_of_version_0_3_is_scanned_until_its_graph_is_rebuilt():
     shutil.unpack_archive(pathlib.Path(__file__).parents[1] / "integration/cli/old_databases/0.3.tar.xz", "old")
     queries = np.random.default_rng(8).uniform(0, 7, (20, 16)).astype("float32")
     with grapedb.open("old/closed/db", read_only=True) as db:
         points = db.collection("many")
-        assert "recall" not in graph_of(points) and points.explain()["search"] == "graph"
+        assert points.explain()["search"] == "scan" and recall_of(points, queries) == 1
     with grapedb.open("old/closed/db") as db:
         points, is_rebuilt = db.collection("many"), False
         while not is_rebuilt:  # by background work
-            is_rebuilt = "recall" in graph_of(points)
-            assert points.explain()["search"] == "graph" and recall_of(points, queries) >= 0.95
+            is_rebuilt = points.explain()["search"] == "graph"
+            assert recall_of(points, queries) >= 0.95
+        assert graph_of(points)["recall"] >= 0.98
 
 
 def test_floats_work_with_all_datatypes():
