@@ -21,7 +21,7 @@ float usual_level(uint32_t bits) {
     return bits == 2 ? 1.1F : 0.5F;
 }
 
-// Writes up to seven more, into the spare places of a batch.
+// Fills `out` with the addresses of adjacent entries. It may write seven places beyond its end.
 void put_addresses(const uint8_t* first, size_t step, std::span<const uint8_t*> out) {
     using Addresses = uintptr_t __attribute__((vector_size(2 * sizeof(uintptr_t))));
     Addresses two = reinterpret_cast<uintptr_t>(first) + Addresses{0, step};
@@ -85,12 +85,12 @@ void Scanner::collect(std::vector<float>& out, float deviations) {
     deviations_ = deviations;
 }
 
-// Returns a copy of the point, minus the origin.
+// Returns the point minus the origin of the frame, in a buffer that the caller may change.
 float* Scanner::from_origin(const Frame& frame) {
-    rest_ = point_.values;
-    if (!by_product_)
-        vector::codes::search_kernels().subtract(point_.values.data(), frame.origin, rest_.size(),
-                                                 rest_.data());
+    if (by_product_) return (rest_ = point_.values).data();
+    rest_.resize(space_.dim());
+    vector::codes::search_kernels().subtract(point_.values.data(), frame.origin, rest_.size(),
+                                             rest_.data());
     return rest_.data();
 }
 
