@@ -58,7 +58,7 @@ def index_of(points):
 
 
 def test_links_stay_only_while_they_pay():
-    """Links mislead among vectors of very different lengths, because all lead to the short ones."""
+    """A graph misses its recall among vectors of very different lengths."""
     count = 17_000
     lengths = np.random.default_rng(3).lognormal(0, 2, (count + 50, 1)).astype("float32")
     usual = np.random.default_rng(1).normal(size=(count + 50, 16)).astype("float32")

@@ -16,7 +16,7 @@ constexpr uint32_t kEfs[] = {10,  14,  20,  30,   44,   64,   100,  144,  216,
 // Up to this `ef`, a search is fast even if a scan of a small collection would be faster.
 constexpr uint32_t kCheapEfMax = 216;
 constexpr uint32_t kStepsBeyondTarget = 2;
-// Even for random vectors, a walk through partitions takes only about this share of a scan.
+// Links pay up to this share of the cost of a scan (docs/design/0007).
 constexpr double kScanShareMax = 0.6;
 constexpr uint32_t kJudgedNodesMin = 16'384;  // with fewer, any search is fast
 
@@ -130,7 +130,7 @@ base::Result<RecallCurve> Meter::measure(bool needs_full_codes, float target) {
         if (ef < ef_min || !step.reaches(std::max(target, RecallCurve::default_target))) continue;
         if (step.reaches(1) || reached++ == kStepsBeyondTarget) break;
     }
-    // A higher target than the default is no reason to give up the links: partitions scan then too.
+    // Links are judged at the default recall, or at the collection's if that is lower.
     const RecallCurve::Step* const usual =
         out.step_for(target < RecallCurve::default_target ? target : 0, ef_min);
     out.links_pay = graph_.count() < kJudgedNodesMin ||

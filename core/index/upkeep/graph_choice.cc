@@ -90,7 +90,7 @@ bool IndexChoice::has_outgrown_graphs() const {
     return has_tried_links || !fits_graph(*this, sizes.graph_bytes_max);
 }
 
-// Partitions cannot replace a packed graph. Its measurement does not apply to a usual graph either.
+// Quantisation needs a graph, and a quantised graph says nothing about the speed of a usual one.
 uint64_t IndexChoice::vectors_until_graph() const {
     if (settings.packing != vector::codes::Packing::none) return 0;
     const auto rest = [](uint64_t all, uint64_t added) { return all - std::min(all, added); };

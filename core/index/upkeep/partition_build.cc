@@ -139,6 +139,7 @@ Status PartitionBuild::try_extending(const std::shared_ptr<const CellFile>& old)
         return {};
     // The cells next to a graph are too coarse to take its place.
     if (facts.use == cells::CellUse::selections && choice_.has_only_partitions()) return {};
+    // Cells that were made during the build of the graph have no copies.
     if (ends_graph_ && facts.use == cells::CellUse::walks && facts.use != use()) return {};
     if (facts.use == cells::CellUse::walks_with_copies && vector_.settings.is_small) return {};
     // While the data drifts, splits add cells and deletions empty others.
@@ -229,7 +230,7 @@ Status PartitionBuild::write_slice(std::span<const cells::Place> places, uint64_
     if (!vector_.settings.is_dense()) facts_.multi_vectors = kept_.count();
     if (is_done && (ends_graph_ || !choice_.parts.graph))
         facts_.complete_files = static_cast<uint16_t>(staying_ + 1);
-    // The rows that the slice lacks will be subtracted again.
+    // vectors_until_graph() subtracts the rows without an entry, so the stored number has them.
     if (const uint64_t left = choice_.vectors_until_graph(); left != 0)
         facts_.vectors_until_graph = static_cast<uint32_t>(
             std::min(choice_.vectors, left + later_rows_ + wanted_.count() - kept_.count()));
