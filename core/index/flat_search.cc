@@ -158,6 +158,7 @@ Status search_unindexed(const SegmentView& segment, uint32_t first, uint32_t end
 
 Status flat_search(std::span<const uint32_t> rows, const VectorOfRow& vector_of,
                    const FlatShape& shape, std::span<const FlatQuery> queries) {
+    static_assert(kRowsHeld % Screen::rows_at_once == 0);
     Scan scan(shape, queries, rows.size());
     std::vector<VectorBlock> blocks;  // keep the vectors valid
     std::vector<uint32_t> present;
@@ -168,7 +169,7 @@ Status flat_search(std::span<const uint32_t> rows, const VectorOfRow& vector_of,
             present.push_back(row);
             vectors.push_back(blocks.emplace_back(std::move(block)).vectors);
         }
-        if (present.size() < Screen::rows_at_once && &row != &rows.back()) continue;
+        if (present.size() < kRowsHeld && &row != &rows.back()) continue;
         GRAPE_TRY(scan.add_rows(present, vectors));
         blocks.clear();
         present.clear();

@@ -41,6 +41,8 @@ base::Status flat_search(std::span<const SegmentView> segments, const FlatShape&
 base::Status search_unindexed(const SegmentView& segment, uint32_t first, uint32_t end,
                               const FlatShape& shape, const FlatQuery& query);
 // Scores a list of rows. `vector_of` returns a block whose `vectors` is null if the row has none.
+// After each `kRowsHeld` vectors, the search needs none of them any more.
+inline constexpr uint32_t kRowsHeld = 64;
 using VectorOfRow = std::function<base::Result<VectorBlock>(uint32_t row)>;
 base::Status flat_search(std::span<const uint32_t> rows, const VectorOfRow& vector_of,
                          const FlatShape& shape, std::span<const FlatQuery> queries);

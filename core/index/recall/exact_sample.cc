@@ -1,8 +1,7 @@
 #include "core/index/recall/exact_sample.h"
 
 #include <algorithm>
-#include <cstring>
-#include <limits>
+#include <cmath>
 #include <numeric>
 #include <random>
 
@@ -18,7 +17,7 @@ using vector::Distance;
 
 // With 1,000 results or more, a recall of 0.99 is measured to about 0.005.
 constexpr uint32_t kVectorsPerQuery = 128, kTypicalMin = 100, kTypicalMax = 256;
-constexpr uint32_t kRemoteMax = 24, kVectorsPerRemote = 200;
+constexpr size_t kRemoteMax = 24, kVectorsPerRemote = 200;
 // Near copies are among this many neighbours, and `kNearestKept` remain afterwards.
 constexpr size_t kNearestFound = 160, kNearestKept = 48;
 
@@ -64,51 +63,53 @@ void make_foreign(uint32_t seed, ExactQuery& query) {
     query.left_out.clear();
 }
 
-// `nearest` is a heap, whose first element is the furthest.
-void keep_nearest(ExactQuery& query, ExactQuery::Neighbour neighbour) {
-    std::vector<ExactQuery::Neighbour>& heap = query.nearest;
-    if (!query.left_out.empty() && neighbour.index == query.left_out.front()) return;
-    if (heap.size() == kNearestFound) {
-        std::pop_heap(heap.begin(), heap.end());
-        heap.pop_back();
+// Fills ExactQuery::nearest, the nearest first. Also shows each vector to `visit`.
+template <typename Visit>
+Status scan(const DistinctVectors& vectors, std::span<ExactQuery> queries, Visit visit,
+            const std::function<bool()>& stop) {
+    const RowsAscending order;
+    std::vector<TopK> tops(queries.size(), TopK(kNearestFound + 1, order));
+    std::vector<FlatQuery> flat;
+    flat.reserve(queries.size());
+    for (size_t i = 0; i < queries.size(); ++i)
+        flat.push_back({queries[i].vector.data(), &tops[i]});
+    std::vector<uint32_t> all(vectors.size());
+    std::iota(all.begin(), all.end(), 0u);
+    const graph::GraphShape& shape = vectors.shape;
+    graph::AlignedBytes some(kRowsHeld * shape.row_bytes());
+    const auto vector_of = [&](uint32_t index) -> Result<VectorBlock> {
+        if (index % kRowsHeld == 0) {
+            if (stop()) return Status::make_cancelled("graph build: stopped");
+            GRAPE_TRY(
+                vectors.read(index, std::min(kRowsHeld, vectors.size() - index), some.data()));
+        }
+        VectorBlock block;
+        block.vectors = some.data() + index % kRowsHeld * shape.row_bytes();
+        visit(index, block.vectors);
+        return block;
+    };
+    GRAPE_TRY(flat_search(all, vector_of, {shape.datatype, shape.distance, shape.dim}, flat));
+    for (size_t i = 0; i < queries.size(); ++i) {
+        queries[i].nearest = tops[i].take();
+        for (const uint32_t own : queries[i].left_out)
+            std::erase_if(queries[i].nearest,
+                          [own](const Candidate& each) { return each.row == own; });
     }
-    heap.push_back(neighbour);
-    std::push_heap(heap.begin(), heap.end());
+    return {};
 }
 
-// Fills ExactQuery::nearest. Lowers each of `least_keys` to the vector's key for any of the
-// queries.
-Status scan(const DistinctVectors& vectors, std::span<ExactQuery> queries,
-            std::span<float> least_keys, const std::function<bool()>& stop) {
-    const graph::GraphShape& shape = vectors.shape;
+// The key of a vector for its nearest query, or any key below `enough`. Few vectors are so remote
+// that they need all queries.
+float least_key(const graph::GraphShape& shape, std::span<const ExactQuery> queries,
+                const uint8_t* stored, float enough) {
     const vector::ScoreBlock kernel = vector::score_block(shape.datatype, shape.distance);
-    const float sign = key_of_score(1, shape.distance);
-    const size_t bytes = shape.row_bytes();
-    const uint32_t at_once =
-        std::min(vectors.size(), block_positions(static_cast<uint32_t>(bytes)));
-    // Loads that cross cache lines would take twice as long.
-    graph::AlignedBytes rows(at_once * bytes), aligned_query;
-    std::vector<float> scores(at_once);
-    for (uint32_t first = 0, size = 0; first < vectors.size(); first += size) {
-        if (stop()) return Status::make_cancelled("graph build: stopped");
-        size = std::min(at_once, vectors.size() - first);
-        GRAPE_TRY(vectors.read(first, size, rows.data()));
-        for (ExactQuery& query : queries) {
-            aligned_query.resize(query.vector.size());
-            std::memcpy(aligned_query.data(), query.vector.data(), query.vector.size());
-            kernel(aligned_query.data(), rows.data(), bytes, size, shape.dim, scores.data());
-            for (uint32_t i = 0; i < size; ++i) {
-                const float key = sign * scores[i];
-                least_keys[first + i] = std::min(least_keys[first + i], key);
-                if (query.nearest.size() == kNearestFound && key >= query.nearest.front().key) {
-                    continue;
-                }
-                keep_nearest(query, {key_of_score(scores[i], shape.distance), first + i});
-            }
-        }
+    float least = HUGE_VALF;
+    for (auto query = queries.begin(); query != queries.end() && least > enough; ++query) {
+        float score = 0;
+        kernel(query->vector.data(), stored, 0, 1, shape.dim, &score);
+        least = std::min(least, key_of_score(score, shape.distance));
     }
-    for (ExactQuery& query : queries) std::sort(query.nearest.begin(), query.nearest.end());
-    return {};
+    return least;
 }
 
 // Returns how many of the nearest vectors have less than half the squared distance of all others.
@@ -129,13 +130,13 @@ size_t count_near_copies(const graph::GraphShape& shape, const ExactQuery& query
 }
 
 void finish(const DistinctVectors& vectors, size_t near_copies, ExactQuery& query) {
-    std::vector<ExactQuery::Neighbour>& nearest = query.nearest;
-    for (size_t i = 0; i < near_copies; ++i) query.left_out.push_back(nearest[i].index);
+    std::vector<Candidate>& nearest = query.nearest;
+    for (size_t i = 0; i < near_copies; ++i) query.left_out.push_back(nearest[i].row);
     nearest.erase(nearest.begin(), nearest.begin() + static_cast<std::ptrdiff_t>(near_copies));
     nearest.resize(std::min(nearest.size(), kNearestKept));
     for (size_t i = 0; i < nearest.size() && query.wanted < ExactQuery::results; ++i) {
         query.wanted +=
-            std::min(ExactQuery::results - query.wanted, vectors.counts[nearest[i].index]);
+            std::min(ExactQuery::results - query.wanted, vectors.counts[nearest[i].row]);
         query.last_key = nearest[i].key;
     }
 }
@@ -164,25 +165,25 @@ Result<ExactSample> draw_sample(const DistinctVectors& vectors, const std::funct
     if (has_foreign_queries(vectors.shape, out.typical)) {
         for (uint32_t i = 2; i < out.typical.size(); i += 3) make_foreign(i, out.typical[i]);
     }
-    std::vector<float> least_keys(size, std::numeric_limits<float>::max());
-    GRAPE_TRY(scan(vectors, out.typical, least_keys, stop));
+    const RowsAscending order;
+    TopK furthest(size / kVectorsPerRemote, order);
+    const auto rank = [&](uint32_t index, const uint8_t* stored) {
+        furthest.offer({-least_key(vectors.shape, out.typical, stored, -furthest.bound()), index});
+    };
+    GRAPE_TRY(scan(vectors, out.typical, rank, stop));
     for (size_t i = 0; i < out.typical.size(); ++i) {
         ExactQuery& query = out.typical[i];
         finish(vectors, i % 2 == 0 ? 0 : count_near_copies(vectors.shape, query), query);
     }
-    std::vector<uint32_t> order(size);
-    std::iota(order.begin(), order.end(), 0u);
-    const uint32_t remote = size / kVectorsPerRemote;
-    std::partial_sort(order.begin(), order.begin() + remote, order.end(),
-                      [&](uint32_t a, uint32_t b) {
-                          return std::pair(least_keys[a], a) > std::pair(least_keys[b], b);
-                      });
-    out.remote.resize(std::min(remote, kRemoteMax));
+    const std::vector<Candidate> remote = furthest.take();
+    out.remote.resize(std::min(remote.size(), kRemoteMax));
     for (size_t i = 0; i < out.remote.size(); ++i) {
-        GRAPE_ASSIGN(out.remote[i],
-                     query_of(vectors, order[remote_rank(i, out.remote.size(), remote)]));
+        const size_t place = remote_rank(i, out.remote.size(), remote.size());
+        GRAPE_ASSIGN(out.remote[i], query_of(vectors, remote[place].row));
     }
-    if (!out.remote.empty()) GRAPE_TRY(scan(vectors, out.remote, least_keys, stop));
+    if (!out.remote.empty())
+        GRAPE_TRY(scan(
+            vectors, out.remote, [](auto...) {}, stop));
     for (ExactQuery& query : out.remote) finish(vectors, 0, query);
     return out;
 }

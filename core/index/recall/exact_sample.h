@@ -8,6 +8,7 @@
 #pragma once
 
 #include "core/index/graph/graph_builder.h"
+#include "core/index/top_k.h"
 
 namespace grape::index::recall {
 
@@ -23,17 +24,10 @@ struct DistinctVectors {
 
 struct ExactQuery {
     static constexpr uint32_t results = graph::RecallCurve::results;
-    struct Neighbour {
-        float key = 0;       // see key_of_score()
-        uint32_t index = 0;  // in DistinctVectors
-        bool operator<(const Neighbour& other) const {
-            return key != other.key ? key < other.key : index < other.index;
-        }
-    };
 
     std::vector<uint8_t> vector;     // as from vector::encode_query()
     std::vector<uint32_t> left_out;  // the query's own vector comes first, if it has one
-    std::vector<Neighbour> nearest;  // nearest first; more than `results`
+    std::vector<Candidate> nearest;  // places in DistinctVectors; more than `results`
     uint32_t wanted = 0;             // `results`, or fewer if there are no more points
     float last_key = 0;              // of the last wanted point
 };

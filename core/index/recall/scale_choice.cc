@@ -34,8 +34,8 @@ base::Result<float> share_in_order(const graph::CodeScale& scale, const Distinct
     for (const ExactQuery& query : queries) {
         scale.encode_query(query.vector.data(), query_code.data(), scratch);
         std::vector<uint32_t> results, others;
-        for (const ExactQuery::Neighbour& each : query.nearest) {
-            GRAPE_TRY(vectors.read(each.index, 1, stored.data()));
+        for (const Candidate& each : query.nearest) {
+            GRAPE_TRY(vectors.read(each.row, 1, stored.data()));
             scale.encode(stored.data(), code.data(), scratch);
             uint32_t distance = 0;
             kernel(query_code.data(), &codes, 1, shape.code_bytes(), &distance);
