@@ -265,6 +265,7 @@ void Scanner::flush() {
 
 void Scanner::append(uint64_t near, const float* least) {
     const size_t before = estimates_->size();
+    const auto entry_bytes = static_cast<double>(entry_bytes_);
     estimates_->resize(before + static_cast<size_t>(std::popcount(near)));
     for (Estimate* out = &(*estimates_)[before]; near != 0; near &= near - 1) {
         const auto i = static_cast<size_t>(std::countr_zero(near));
@@ -272,7 +273,9 @@ void Scanner::append(uint64_t near, const float* least) {
         const uint8_t* const entry = batch_.entries[i];
         const auto b =
             std::bit_cast<float>(uint32_t{base::load_le<uint16_t>(entry + entry_bytes_ - 2)} << 16);
-        const size_t index = static_cast<size_t>(entry - run.entries) / entry_bytes_;
+        // Many CPUs divide floats faster than integers of 64 bits.
+        const auto index = static_cast<size_t>(
+            static_cast<int64_t>(static_cast<double>(entry - run.entries) / entry_bytes));
         const float own = least[i] > kNoValue ? least[i] : kNoValue;  // also for NaN
         *out++ = {own, own + (run.above - b * run.margin),
                   base::load_le<uint32_t>(run.items + 4 * index), run.number};
