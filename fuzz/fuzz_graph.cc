@@ -52,6 +52,11 @@ base::Status search_graph(const GraphShape& shape, const std::string& content, T
         return base::Status();
     };
     GraphScratchPool scratch;
+    GRAPE_TRY(graph_search(*graph, query, scratch).status());
+    TopK of_listed = top.like(10);
+    const uint32_t listed[] = {0, graph->linked_nodes() / 2, graph->linked_nodes() - 1};
+    query.top = &of_listed;
+    query.nodes = listed;
     return graph_search(*graph, query, scratch).status();
 }
 

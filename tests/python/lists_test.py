@@ -76,6 +76,30 @@ def test_small_filters_find_their_rows_in_whatever_order_the_index_has_them():
                     assert {hit.id for hit in points.search(query, limit, filter=condition)} == set(wanted)
 
 
+def test_small_filters_find_current_vectors_among_equal_deleted_and_replaced_ones():
+    dice = np.random.default_rng(int(os.environ["GRAPE_SEED"]))
+    count = 12_000
+    vectors, parts = dice.standard_normal((count, 64), np.float32), dice.integers(0, 8, count)
+    vectors[8000:] = vectors[:4000]
+    with grapedb.open("db", background=False) as db:
+        points = db.create_collection("c", dim=64, distance="euclid")
+        points.upsert(np.arange(count), vectors, [{"part": int(part)} for part in parts])
+        points.create_index("part", "integer")
+        db.optimize()
+        points.delete(list(range(0, count, 7)))
+        replaced = np.setdiff1d(np.arange(0, count, 50), np.arange(0, count, 7))
+        points.upsert(replaced, -vectors[replaced], [{"part": int(part)} for part in parts[replaced]])
+        condition = Field("part") == 1
+        assert points.explain(filter=condition)["search"] == "codes"
+        own = vectors[parts == 1][:100]
+        for queries in own, own * 100, own + 10:
+            found, exact = (points.search_arrays(queries, 10, filter=condition, exact=each) for each in (False, True))
+            assert all(len(set(ids)) == 10 for ids in found.ids)
+            assert (parts[found.ids] == 1).all() and (found.ids % 7 != 0).all()
+            assert (found.scores >= exact.scores * (1 - 1e-5)).all()
+            assert (found.scores <= exact.scores[:, -1:] * (1 + 1e-6)).mean() >= 0.98
+
+
 def test_a_low_recall_saves_work_with_the_dot_product_and_is_reached():
     dice = np.random.default_rng(5)
     axes = dice.standard_normal((24, 64), np.float32)

@@ -20,8 +20,6 @@ struct Costs {
     // One row that a filter has to list first; one whose home in the cells is looked up; and one
     // entry whose row is tested.
     static constexpr double completed_row = 1, looked_up_row = 8, tested_entry = 5.5;
-    // Finding the node of a row in the graph.
-    static constexpr double found_node = 70;
     // A search asks the cache for the homes of its rows if finding them costs more than this for
     // each home of the cells.
     static constexpr double cached_home = 0.25;
@@ -43,10 +41,18 @@ struct Costs {
             graph.is_packed() ? graph.sketches().stride() : graph.shape().code_bytes();
         return 40 + static_cast<double>(bytes) / 6;
     }
+    // The nodes of `rows` without their links. A fast graph compares the codes of only a few.
+    static double listed_nodes(const graph::GraphSegment& graph, double results, double rows) {
+        if (!graph.is_fast()) return rows * (looked_up_row + graph_code(graph));
+        const double sketch = graph.sketches().stride() <= vector::codes::kCodeLineBytes ? 25 : 33;
+        return rows * (looked_up_row + sketch) +
+               std::min(rows, 100 + 8 * results) * graph_code(graph);
+    }
     // If a filter passes m of n rows, a graph search makes this many visits times n / m for each
-    // candidate that it keeps.
+    // candidate that it keeps. On hard data, that is four fifths of what the build has measured
+    // without a filter.
     static double visits_per_candidate(const graph::GraphSegment& graph) {
-        return graph.is_fast() ? 1.4 : 14;
+        return std::max<double>(graph.is_fast() ? 1.4 : 14, 0.008 * graph.recall().visits);
     }
     static double visit(const graph::GraphSegment& graph) {
         if (!graph.is_in_memory()) return read;

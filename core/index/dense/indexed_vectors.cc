@@ -205,9 +205,8 @@ std::optional<Description> IndexedVectors::describe(float recall) const {
 
 size_t IndexedVectors::index_heap_bytes() const {
     const Parts& now = parts();
-    return (now.graph ? now.graph->segment->heap_bytes() + now.graph->scratch->heap_bytes() : 0) +
-           now.partitions.heap_bytes() + now.tenants.heap_bytes() +
-           (now.codes != nullptr ? now.codes->heap_bytes() : 0);
+    return (now.graph ? now.graph->heap_bytes() : 0) + now.partitions.heap_bytes() +
+           now.tenants.heap_bytes() + (now.codes != nullptr ? now.codes->heap_bytes() : 0);
 }
 
 }  // namespace grape::index::dense

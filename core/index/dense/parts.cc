@@ -24,12 +24,28 @@ Status for_each_entry(const Source& source, uint32_t length, Visit visit) {
     return {};
 }
 
-struct NodeOfRow {
-    uint32_t node = graph::kNoNode;
-    uint64_t version = 0;
-};
-
 }  // namespace
+
+std::vector<uint32_t> GraphState::nodes_of(std::span<const uint32_t> rows) const {
+    GRAPE_DCHECK(nodes != nullptr);
+    std::vector<uint32_t> out(rows.size());
+    // The lookups have a loop of their own, so that their cache misses overlap.
+    std::ranges::transform(rows, out.begin(), [table = std::span(*nodes)](uint32_t row) {
+        return row < table.size() ? table[row] : graph::kNoNode;
+    });
+    const uint32_t plain = deleted.empty() ? segment->linked_nodes() : 0;
+    for (uint32_t& node : out) {
+        if (node >= plain && node != graph::kNoNode)
+            node = deleted.test(node) ? graph::kNoNode : segment->original_of(node);
+    }
+    std::erase(out, graph::kNoNode);
+    return out;
+}
+
+size_t GraphState::heap_bytes() const {
+    return segment->heap_bytes() + scratch->heap_bytes() +
+           (nodes != nullptr ? nodes->size() * sizeof(uint32_t) : 0);
+}
 
 bool Parts::is_damaged() const {
     return (graph && graph->segment->is_damaged()) || partitions.is_damaged() ||
@@ -60,12 +76,14 @@ uint64_t count_outdated(const IndexedVectors& vectors) {
 
 Status mark_indexed(GraphState& graph, std::vector<SegmentView>& segments, uint32_t rows_high) {
     const uint64_t writer = base::next_writer();
-    std::vector<NodeOfRow> nodes(rows_high);
+    std::vector<uint32_t> nodes(rows_high, graph::kNoNode);
+    std::vector<uint64_t> versions(graph.segment->count());
     bool fits = true;
     GRAPE_TRY(for_each_entry(*graph.segment, graph.segment->count(),
                              [&](uint32_t node, const VectorEntry& entry) {
                                  fits = fits && entry.row < rows_high;
-                                 if (fits) nodes[entry.row] = {node, entry.version};
+                                 if (fits) nodes[entry.row] = node;
+                                 versions[node] = entry.version;
                              }));
     if (!fits) return Status::make_corrupt("the graph refers to a row that does not exist");
     std::vector<bool> current(graph.segment->count());
@@ -74,15 +92,17 @@ Status mark_indexed(GraphState& graph, std::vector<SegmentView>& segments, uint3
         GRAPE_TRY(for_each_entry(
             *segment.data, segment.length, [&](uint32_t position, const VectorEntry& entry) {
                 if (segment.deleted.test(position) || entry.row >= nodes.size()) return;
-                const NodeOfRow& found = nodes[entry.row];
-                if (found.node == graph::kNoNode || found.version != entry.version) return;
+                const uint32_t node = nodes[entry.row];
+                if (node == graph::kNoNode || versions[node] != entry.version) return;
                 segment.indexed.set(position, writer);
-                current[found.node] = true;
+                current[node] = true;
             }));
     }
     for (uint32_t node = 0; node < current.size(); ++node) {
         if (!current[node]) graph.deleted.set(node, writer);
     }
+    if (graph.segment->is_in_memory())
+        graph.nodes = std::make_shared<std::vector<uint32_t>>(std::move(nodes));
     return {};
 }
 

@@ -19,10 +19,16 @@ struct GraphState {
     std::shared_ptr<const graph::GraphSegment> segment;
     uint32_t id = 0;             // segment id in the graph's record
     ChunkedBitset deleted = {};  // nodes whose vector was replaced or deleted
+    // By row, or kNoNode. Null unless the graph is in memory.
+    std::shared_ptr<const std::vector<uint32_t>> nodes = {};
     std::shared_ptr<graph::GraphScratchPool> scratch = std::make_shared<graph::GraphScratchPool>();
     // Whether vectors arrived while it was built. They are added as soon as writes pause, so that a
     // bulk load ends with a complete graph. Not stored.
     bool lags = false;
+
+    // The linked nodes that have the current vectors of these rows.
+    std::vector<uint32_t> nodes_of(std::span<const uint32_t> rows) const;
+    size_t heap_bytes() const;
 };
 
 struct Parts {

@@ -248,7 +248,7 @@ double Planner::cost_of(Method way) const {
         return expected_visits() * Costs::visit(*indexes_.graph) + cost_of_unindexed();
     return !indexes_.graph->is_in_memory()
                ? kImpossible
-               : rows * (Costs::found_node + Costs::graph_code(*indexes_.graph)) +
+               : Costs::listed_nodes(*indexes_.graph, static_cast<double>(wanted()), rows) +
                      cost_of_unindexed();
 }
 

@@ -79,7 +79,7 @@ class Search : public Planner {
     base::Result<bool> walk_parts(const FlatQuery& query, const cells::WalkAim& aim, bool by_table);
     base::Status search_unlisted(const cells::CellSet& set);
     base::Status search_uncovered(const FlatQuery& query);
-    graph::GraphQuery graph_query(bool by_rows);
+    graph::GraphQuery graph_query();
     base::Result<bool> search_graph(bool by_rows);
     base::Status search_unindexed(const FlatQuery& query);
     // Calls take(i, key) for the row of each item. The key is missing if the row has no vector.
@@ -264,9 +264,8 @@ base::Status Search::search_uncovered(const FlatQuery& query) {
                        FlatScope::unindexed);
 }
 
-graph::GraphQuery Search::graph_query(bool by_rows) {
+graph::GraphQuery Search::graph_query() {
     graph::GraphQuery query;
-    if (by_rows) query.rows = &possible_rows();
     query.query = query_.vector.data();
     query.k = static_cast<uint32_t>(wanted());
     query.ef = ef();
@@ -294,7 +293,12 @@ graph::GraphQuery Search::graph_query(bool by_rows) {
 
 base::Result<bool> Search::search_graph(bool by_rows) {
     const graph::GraphSegment& graph = *indexes_.graph;
-    graph::GraphQuery query = graph_query(by_rows);
+    graph::GraphQuery query = graph_query();
+    std::vector<uint32_t> nodes;
+    if (by_rows) {
+        query.nodes = nodes = source_.vectors.parts().graph->nodes_of(possible_rows(true));
+        query.deviations = cells::deviations_for(wish_.cell_recall, wanted());
+    }
     GRAPE_ASSIGN(graph::GraphReply reply,
                  graph_search(graph, query, *source_.vectors.parts().graph->scratch));
     // No sample shows every small region whose vectors are too close together for their codes.

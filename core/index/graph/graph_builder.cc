@@ -103,9 +103,8 @@ GraphBuilder::Memory GraphBuilder::memory(const GraphShape& shape, const GraphBu
     const size_t sketch = SketchFormat::of(shape, options.packing).bytes;
     const uint64_t block =
         shape.code_bytes() + weight_bytes(shape) + sketch + 4u * growing_degree(options.degree);
-    // For each node: its entry, its place, and 4 bytes each for node_of_ and for
-    // the parents and the order in connect_nodes().
-    const uint64_t node = sizeof(VectorEntry) + 3 * sizeof(uint32_t) + sizeof(uint16_t);
+    // For each node: its entry, its place, node_of_, the order, and a key in sort_by_place().
+    const uint64_t node = sizeof(VectorEntry) + 3 * sizeof(uint32_t) + sizeof(uint64_t);
     const uint64_t sample =
         uint64_t{scale_sample(shape, count)} * (shape.row_bytes() + 4u * shape.code_dims());
     const uint64_t worker =
@@ -263,17 +262,18 @@ void GraphBuilder::choose_entry_points(uint32_t spread_end, uint32_t end, bool f
     if (!for_sketches) return;
     sort_by_place(out.nodes);
     out.ends.resize(cells);
-    for (const uint32_t node : out.nodes) ++out.ends[places_[node] >> 8];
+    for (const uint32_t node : out.nodes) ++out.ends[places_[node] >> 24];
     std::partial_sum(out.ends.begin(), out.ends.end(), out.ends.begin());
 }
 
 void GraphBuilder::sort_by_place(std::vector<uint32_t>& nodes) const {
     if (places_.empty()) return;
-    std::vector<uint32_t> starts(size_t{graph_.sketcher->cells()} << 8), sorted(nodes.size());
-    for (const uint32_t node : nodes) ++starts[places_[node]];
-    std::exclusive_scan(starts.begin(), starts.end(), starts.begin(), 0u);
-    for (const uint32_t node : nodes) sorted[starts[places_[node]]++] = node;
-    nodes = std::move(sorted);
+    std::vector<uint64_t> keys(nodes.size());
+    for (uint32_t i = 0; i < nodes.size(); ++i) keys[i] = uint64_t{places_[nodes[i]]} << 32 | i;
+    std::ranges::sort(keys);
+    for (uint64_t& key : keys) key = nodes[static_cast<uint32_t>(key)];
+    std::ranges::transform(keys, nodes.begin(),
+                           [](uint64_t node) { return static_cast<uint32_t>(node); });
 }
 
 uint32_t GraphBuilder::batch_end() const {
@@ -473,6 +473,8 @@ Status GraphBuilder::connect() {
     add_in_links(graph_.blocks, graph_.degree, options_.in_links);
     graph_.order = connect_nodes(graph_.blocks, graph_.degree, graph_.entrances.nodes);
     sort_by_place(graph_.order);
+    for (size_t at = 0; at < places_.size(); at += Entrances::nodes_per_place)
+        graph_.entrances.places.push_back(places_[graph_.order[at]]);
     step_ = &GraphBuilder::fill;
     return {};
 }

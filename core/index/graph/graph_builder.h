@@ -124,7 +124,7 @@ class GraphBuilder {
     uint32_t linked_ = 0;                                // nodes that have their links
     uint32_t read_count_ = 0;                            // new entries quantised so far
     std::vector<uint32_t> node_of_;                      // by new entry
-    std::vector<uint16_t> places_;                       // by node; see Sketcher::encode()
+    std::vector<uint32_t> places_;                       // by node; see NearCells::place()
     std::vector<uint32_t> landmarks_;                    // see entry_points.h
     std::vector<uint64_t> back_links_;                   // target << 32 | source
     std::vector<std::unique_ptr<LinkScratch>> scratch_;  // one for each worker

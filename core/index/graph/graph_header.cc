@@ -11,7 +11,7 @@ namespace grape::index::graph {
 namespace {
 
 constexpr uint32_t kMagic = 0x31524747;  // "GGR1"
-constexpr uint32_t kVersion = 10;
+constexpr uint32_t kVersion = 11;
 constexpr uint32_t kStoredEntryPointsMax = 16384;
 constexpr uint32_t kDegreeMaxStored = 64;
 
@@ -51,7 +51,8 @@ float RecallCurve::recall_at(uint64_t ef) const {
 
 std::string RecallCurve::encode() const {
     std::string out;
-    base::append_le<uint32_t>(out, (needs_full_codes ? 1 : 0) | (links_pay ? 0 : 2));
+    base::append_le<uint32_t>(
+        out, (needs_full_codes ? 1 : 0) | (links_pay ? 0 : 2) | uint32_t{visits} << 16);
     for (const Step& step : steps) {
         base::append_le(out, step.ef);
         base::append_le(out, std::bit_cast<uint32_t>(step.recall));
@@ -68,6 +69,7 @@ RecallCurve RecallCurve::decode(std::string_view bytes) {
     const auto flags = in.le<uint32_t>();
     out.needs_full_codes = (flags & 1) != 0;
     out.links_pay = (flags & 2) == 0;
+    out.visits = static_cast<uint16_t>(flags >> 16);
     out.steps.resize(bytes.size() / kStepBytes);
     const auto is_share = [](float value) { return value >= 0 && value <= 1; };
     for (Step& step : out.steps) {
@@ -108,7 +110,8 @@ GraphLayout::GraphLayout(const GraphHeader& header, const GraphShape& shape) {
     centres = kGraphHeaderBytes;
     entry_points = centres + uint64_t{4} * shape.code_dims();
     entry_ends = entry_points + uint64_t{4} * header.entry_points;
-    rows = align_up(entry_ends + uint64_t{4} * header.cells);
+    places = entry_ends + uint64_t{4} * header.cells;
+    rows = align_up(places + uint64_t{4} * header.places());
     versions = align_up(rows + 4 * count);
     sorted = versions + 8 * count;
     originals = sorted + 4 * count;

@@ -45,6 +45,7 @@ struct RecallCurve {
     bool needs_full_codes = false;
     // Whether searches with the default effort are clearly faster than a scan.
     bool links_pay = true;
+    uint16_t visits = 0;  // of those searches, for 100 candidates that they keep
 
     // Returns the first step that reaches `target`, or null if only a scan does. 0 stands for the
     // default target, and for steps of at least `default_ef_min`.
@@ -67,6 +68,9 @@ struct GraphHeader {
     uint32_t has_floats = 0;
 
     uint32_t linked_nodes() const { return count - zero_nodes - copies; }
+    uint32_t places() const {
+        return cells == 0 ? 0 : (linked_nodes() - 1) / Entrances::nodes_per_place + 1;
+    }
     bool has_shape(const GraphShape& shape) const;
     // Whether all counts are within their limits. GraphLayout cannot overflow then.
     bool is_sane() const;
@@ -79,8 +83,8 @@ struct GraphHeader {
 struct GraphLayout {
     BlockShape block;
     SketchFormat sketch;
-    uint64_t centres, entry_points, entry_ends, rows, versions, sorted, originals, cells, sketches,
-        blocks, codes, end;
+    uint64_t centres, entry_points, entry_ends, places, rows, versions, sorted, originals, cells,
+        sketches, blocks, codes, end;
     GraphLayout(const GraphHeader& header, const GraphShape& shape);
 };
 

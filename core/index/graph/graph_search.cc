@@ -154,9 +154,9 @@ class SketchedNodes : public Nodes {
     SketchQuery& query_;
 };
 
-// With query.rows, no node is expanded.
+// With query.nodes, no node is expanded.
 bool is_fast_search(const GraphSegment& segment, const GraphQuery& query) {
-    return segment.is_fast() && query.rows == nullptr;
+    return segment.is_fast() && !query.nodes;
 }
 
 // The slack belongs to the smallest default `ef`. It is proportional to `ef`, so that a larger `ef`
@@ -213,38 +213,88 @@ Status search_nodes(const GraphSegment& segment, const GraphQuery& query, const 
     return {};
 }
 
-// Compares the query with the codes of the rows in query.rows.
+// The code of a query far outside the stored vectors is clipped, which turns its direction. Only
+// Euclid suffers: other queries are scaled, and clipping keeps the order of Manhattan distances.
+// Returns how many times as many candidates make up for it.
+uint64_t effort_for_code(const GraphSegment& segment, const GraphQuery& query,
+                         const uint8_t* code) {
+    constexpr uint32_t kFactorMax = 16;
+    constexpr auto kCodeMax = static_cast<uint8_t>(2 * vector::codes::kCodeMiddle);
+    const GraphShape& shape = segment.shape();
+    if (query.ef != 0 || shape.distance != vector::Distance::euclid || shape.has_floats) return 1;
+    uint32_t clipped = 0;
+    for (uint32_t d = 0; d < shape.dim; ++d)
+        clipped += static_cast<uint8_t>(code[d] - 1) >= kCodeMax - 1 ? 1 : 0;
+    return 1 + uint64_t{kFactorMax} * clipped / shape.dim;
+}
+
+// Compares the sketches of `all`, and then the codes of those that may be results.
 template <typename Nodes>
-Status compare_rows(const GraphSegment& segment, const GraphQuery& query, const BeamQuery& beam,
-                    Nodes& nodes, BeamScratch& scratch, GraphReply* reply) {
-    GRAPE_ASSIGN(std::vector<uint32_t> found, segment.find_all(*query.rows));
-    if (query.deleted != nullptr && !query.deleted->empty()) {
-        std::erase_if(found, [&](uint32_t node) { return query.deleted->test(node); });
+Status compare_sketches(const GraphSegment& segment, const GraphQuery& query, const BeamQuery& beam,
+                        std::span<const uint32_t> all, Nodes& nodes, BeamScratch& scratch) {
+    static constexpr size_t kBatch = SketchQuery::at_once;
+    scratch.sketches.start(segment.sketcher(), beam.code);
+    scratch.sketches.set_own_margins(query.deviations);
+    scratch.frontier.clear();
+    const auto batch_at = [all](size_t first) {
+        const auto rest = all.subspan(std::min(first, all.size()));
+        return rest.first(std::min(kBatch, rest.size()));
+    };
+    for (uint32_t first = 0; first < all.size(); first += kBatch) {
+        if (first % (64 * kBatch) == 0) GRAPE_TRY(query.stop.check());
+        ScatteredEntries sketches;
+        if (!nodes.sketches(batch_at(first), &sketches)) return nodes.status();
+        scratch.sketches.estimate(sketches, 0, nodes.plan_sketches(batch_at(first + kBatch)));
+        scratch.frontier.add(scratch.sketches.estimates(), first, sketches.count);
     }
-    // Copies have the code of their original, and zero nodes have none.
-    for (uint32_t& node : found)
-        node = node < segment.linked_nodes() ? node : segment.original_of(node);
-    std::erase_if(found, [&](uint32_t node) {
-        return node == kNoNode || (segment.shares_vector(node) && !scratch.visited.visit(node));
-    });
-    const auto all = [](uint32_t) { return true; };
-    for (std::span<const uint32_t> rest(found); !rest.empty();) {
+    // The whole pool counts if a search has a reason to keep more candidates.
+    CandidatePool& pool = scratch.pool;
+    const bool keeps_more = query.ef != 0 || query.codes.oversampling != 0 ||
+                            (query.test != nullptr && !query.test_is_exact) ||
+                            effort_for_code(segment, query, beam.code) > 1;
+    const size_t rank = keeps_more ? pool.capacity() : std::max(query.k, 1u);
+    const auto any = [](uint32_t) { return true; };
+    for (float limit = HUGE_VALF;;) {
         GRAPE_TRY(query.stop.check());
-        const auto part = rest.first(std::min<size_t>(rest.size(), kDegreeMax));
-        if (!score_into_pool(nodes, beam, part, scratch.pool, all)) return nodes.status();
-        rest = rest.subspan(part.size());
+        uint32_t near[kBatch / 2];
+        size_t size = 0;
+        while (size < std::size(near)) {
+            const uint32_t turn = scratch.frontier.take(limit).turn;
+            if (turn == kNoNode) break;
+            if (scratch.visited.visit(all[turn])) near[size++] = all[turn];
+        }
+        if (size == 0) return {};
+        if (!score_into_pool(nodes, beam, {near, size}, pool, any)) return nodes.status();
+        if (pool.answers() < rank) continue;
+        const double last = pool.distance_at(rank - 1);
+        limit = static_cast<float>(last + segment.scale().blur(last)) + 2;
     }
-    reply->visits = found.size();
+}
+
+template <typename Nodes>
+Status compare_listed(const GraphSegment& segment, const GraphQuery& query, const BeamQuery& beam,
+                      Nodes& nodes, BeamScratch& scratch, GraphReply* reply) {
+    std::span<const uint32_t> all = *query.nodes;
+    reply->visits = all.size();
     reply->complete = true;
+    if (segment.is_fast()) return compare_sketches(segment, query, beam, all, nodes, scratch);
+    const auto any = [](uint32_t) { return true; };
+    while (!all.empty()) {
+        GRAPE_TRY(query.stop.check());
+        const auto part = all.first(std::min<size_t>(all.size(), kDegreeMax));
+        uint32_t fresh[kDegreeMax];
+        const size_t size = scratch.visited.visit_all(part, fresh);
+        if (!score_into_pool(nodes, beam, {fresh, size}, scratch.pool, any)) return nodes.status();
+        all = all.subspan(part.size());
+    }
     return {};
 }
 
-// Compares the rows in query.rows if there are any; otherwise searches the graph.
 template <typename Nodes>
 Status find_in(const GraphSegment& segment, const GraphQuery& query, const BeamQuery& beam,
                Nodes& nodes, BeamScratch& scratch, GraphReply* reply) {
-    if (query.rows == nullptr) return search_nodes(segment, query, beam, nodes, scratch, reply);
-    return compare_rows(segment, query, beam, nodes, scratch, reply);
+    return query.nodes ? compare_listed(segment, query, beam, nodes, scratch, reply)
+                       : search_nodes(segment, query, beam, nodes, scratch, reply);
 }
 
 // Whether the search compares only sketches.
@@ -390,21 +440,6 @@ GraphReply::Sight sight_of(const GraphSegment& segment, const CandidatePool& poo
     return tenth < segment.shape().code_dims() / 6.0 ? blind : blurred;
 }
 
-// The code of a query far outside the stored vectors is clipped, which turns its direction. Only
-// Euclid suffers: other queries are scaled, and clipping keeps the order of Manhattan distances.
-// Returns how many times as many candidates make up for it.
-uint64_t effort_for_code(const GraphSegment& segment, const GraphQuery& query,
-                         const uint8_t* code) {
-    constexpr uint32_t kFactorMax = 16;
-    constexpr auto kCodeMax = static_cast<uint8_t>(2 * vector::codes::kCodeMiddle);
-    const GraphShape& shape = segment.shape();
-    if (query.ef != 0 || shape.distance != vector::Distance::euclid || shape.has_floats) return 1;
-    uint32_t clipped = 0;
-    for (uint32_t d = 0; d < shape.dim; ++d)
-        clipped += static_cast<uint8_t>(code[d] - 1) >= kCodeMax - 1 ? 1 : 0;
-    return 1 + uint64_t{kFactorMax} * clipped / shape.dim;
-}
-
 // Sketches estimate squared distances. With other measures, exact keys only give the order.
 double hidden_share(const GraphSegment& segment, const GraphQuery& query,
                     const CodeScale::QueryFacts& facts, const SearchScratch& scratch) {
@@ -422,9 +457,8 @@ Status search_with(const GraphSegment& segment, const GraphQuery& query, SearchS
     CodeScale::QueryFacts facts;
     BeamQuery beam = prepare_query(segment, query, scratch.beam, &facts);
     beam.stop = query.stop;
-    // With query.rows, all codes are compared, so only rounding errors can lose results. Keeping
-    // 1.5 times as many candidates as results makes up for them.
-    const uint64_t wanted = query.rows != nullptr ? query.k + query.k / 2 : query.k;
+    // With query.nodes, the pool needs room only for the errors of rounding.
+    const uint64_t wanted = query.nodes ? query.k + query.k / 2 : query.k;
     const uint64_t usual = std::max(
         wanted, candidates_kept(segment, query.k, query.ef, query.codes, query.default_ef));
     const uint64_t more = usual * effort_for_code(segment, query, scratch.beam.code.data());

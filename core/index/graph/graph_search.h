@@ -1,8 +1,8 @@
 // graph_search(): approximate nearest neighbour search in a graph. The search compares quantised
 // vectors to find candidates, and the caller's exact scores decide which of them are results.
 //
-// If a filter leaves few rows, the caller can list them in GraphQuery::rows. Their codes are then
-// all compared, without a graph search.
+// If a filter leaves few rows, the caller can list their nodes in GraphQuery::nodes. These are
+// then all compared, without their links.
 //
 // Deleted nodes and rows that fail the filter are never results, but the search continues through
 // them. GraphReply tells the caller whether results may be missing and an exact search is needed.
@@ -15,6 +15,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -48,9 +49,11 @@ struct GraphQuery {
     // A filtered search of a fast graph also stops early if it lacks results and expects
     // to need more than a third of these visits.
     uint64_t visits_max = UINT64_MAX;
-    // If set, the codes of these rows are compared instead of searching the graph. The rows must be
-    // in ascending order; those without a node are skipped.
-    const std::vector<uint32_t>* rows = nullptr;
+    // If set, only these linked nodes are compared. Each, or one of its copies, must be able to be
+    // a result. They may repeat.
+    std::optional<std::span<const uint32_t>> nodes;
+    // Among them, by how many standard deviations the estimate of a result may be too far away.
+    float deviations = 3;
     double missed_max = 1;  // the share of the results that a packing may hide
     ExactKeys exact_keys;
     TopK* top = nullptr;  // may already hold results, which reduce the number of exact scores

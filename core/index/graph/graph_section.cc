@@ -21,6 +21,7 @@ Status append_small(storage::BlobWriter& out, const BuiltGraph& graph,
     GRAPE_TRY(
         append_column(out, graph.entrances.nodes, [&](uint32_t node) { return new_of[node]; }));
     GRAPE_TRY(append_column(out, graph.entrances.ends));
+    GRAPE_TRY(append_column(out, graph.entrances.places));
     return out.align(kGraphAlignment);
 }
 

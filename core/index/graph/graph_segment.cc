@@ -136,6 +136,8 @@ Status GraphSegment::read_cells(uint64_t offset, const GraphHeader& header) {
     GRAPE_TRY(read_numbers(offset + layout.entry_ends, entrances_.ends));
     if (!std::ranges::is_sorted(entrances_.ends) || entrances_.ends.back() != header.entry_points)
         return malformed("invalid entry points");
+    entrances_.places.resize(header.places());
+    GRAPE_TRY(read_numbers(offset + layout.places, entrances_.places));
     GRAPE_ASSIGN(const storage::BlobView view,
                  read(offset + layout.cells, uint64_t{shape_.code_bytes()} * header.cells));
     if (std::ranges::max(view.bytes()) > vector::codes::kCodeMax)
@@ -170,49 +172,6 @@ Status GraphSegment::rows(uint32_t first, std::span<uint32_t> rows) const {
 Status GraphSegment::entries(uint32_t first, std::span<VectorEntry> entries) const {
     return note_damage(read_entries(*blob_, rows_at_ + 4 * uint64_t{first},
                                     versions_at_ + 8 * uint64_t{first}, entries));
-}
-
-// Looks up each row by binary search in the list of the graph's rows. This list mostly has no gaps,
-// so a row that is n greater than the previous one is usually n positions further. The search
-// starts there; if rows are missing in between, the position is smaller, never greater.
-Result<std::vector<uint32_t>> GraphSegment::find_all(std::span<const uint32_t> rows) const {
-    GRAPE_DCHECK(std::ranges::is_sorted(rows));
-    std::vector<uint32_t> nodes;
-    nodes.reserve(rows.size());
-    const uint64_t bytes = uint64_t{count()} * sizeof(uint32_t);
-    GRAPE_ASSIGN(const storage::BlobView rows_view, read(rows_at_, bytes));
-    GRAPE_ASSIGN(const storage::BlobView sorted_view, read(sorted_at_, bytes));
-    const uint8_t* const sorted = sorted_view.bytes().data();
-    const uint8_t* const row_of = rows_view.bytes().data();
-    uint64_t low = 0, last_row = 0;  // the next row is at `low` or later
-    bool inside = true;
-    const auto row_at = [&](uint64_t place) {
-        const auto node = base::load_le<uint32_t>(sorted + 4 * place);
-        inside = inside && node < count();
-        return inside ? base::load_le<uint32_t>(row_of + 4 * size_t{node}) : 0;
-    };
-    for (const uint32_t row : rows) {
-        uint64_t high = std::min<uint64_t>(count(), low + (row - last_row) + 1);
-        uint64_t place = high - 1;
-        while (low < high) {
-            const uint32_t found = row_at(place);
-            if (found == row) break;
-            if (found < row) {
-                low = place + 1;
-            } else {
-                high = place;
-            }
-            place = low + (high - low) / 2;
-        }
-        last_row = row;
-        if (!inside || low == count()) break;
-        if (low == high) continue;
-        nodes.push_back(base::load_le<uint32_t>(sorted + 4 * place));
-        low = place + 1;
-        ++last_row;
-    }
-    if (!inside) return malformed("invalid row order");
-    return nodes;
 }
 
 Result<uint32_t> GraphSegment::find(uint32_t row) const {
@@ -300,7 +259,9 @@ Status GraphSegment::verify() const {
 }
 
 size_t GraphSegment::heap_bytes() const {
-    return sizeof(*this) + (entrances_.nodes.size() + originals_.size()) * sizeof(uint32_t) +
+    return sizeof(*this) +
+           (entrances_.nodes.size() + entrances_.places.size() + originals_.size()) *
+               sizeof(uint32_t) +
            scale_.parameters().centres.size() * sizeof(float) +
            (sketcher_ ? sketcher_->centres().size() : 0) + is_original_.size() / 8 +
            blocks_.heap_bytes() + sketches_.heap_bytes();

@@ -2,7 +2,7 @@
 // the format:
 //
 //   header (128 bytes) | centres f32 x code dims | entry points u32 | their ends u32 x cells |
-//   rows u32 x n, by node | versions u64 x n | nodes u32 x n, in the order of their rows |
+//   places u32 | rows u32 x n | versions u64 x n | nodes u32 x n, in the order of their rows |
 //   originals u32 x copies | centres of cells | sketches (sketcher.h) | blocks (graph_blocks.h)
 //
 // With a packing (core/vector/codes/packing.h), the blocks have only links, and the codes follow.
@@ -93,8 +93,6 @@ class GraphSegment {
     const NodeArray& blocks() const { return blocks_; }
     const NodeArray& codes() const { return is_packed() ? codes_ : blocks_; }
     const NodeArray& sketches() const { return sketches_; }
-    // Returns the nodes of those rows that have one. `rows` must be in ascending order.
-    base::Result<std::vector<uint32_t>> find_all(std::span<const uint32_t> rows) const;
     // Returns the node of a row, or kNoNode if it has none.
     base::Result<uint32_t> find(uint32_t row) const;
     // Reads the whole file again and verifies its checksums.

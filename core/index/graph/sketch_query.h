@@ -27,6 +27,10 @@ class SketchQuery {
         size_t cells = 0, nodes = 0;
     };
     std::span<const uint32_t> entry_points(const Entrances& all, Least least);
+    // Returns the nodes at which a search starts: the nearest entry points, and those of the
+    // `linked` nodes that lie around the query's own place. The result is valid until the next
+    // call.
+    std::span<const uint32_t> first_nodes(const Entrances& all, uint32_t linked);
 
     // Estimates up to `at_once` sketches. Returns a bit for each estimate that is not above the
     // bound. Meanwhile, it prefetches the `next` ones.
@@ -45,6 +49,8 @@ class SketchQuery {
     void set_margin(float deviations, uint32_t distance) {
         query_.shift = shift_ - deviations * deviation_at(distance, nearest_);
     }
+    // Instead, estimates are too low by so many of their own deviations, in any cell.
+    void set_own_margins(float deviations);
     // That standard deviation for one sketch of any cell.
     float deviation_of(const uint8_t* sketch, uint32_t distance) const {
         const uint32_t b = base::load_le<uint16_t>(sketch + query_.code_bytes + 2);
@@ -60,7 +66,9 @@ class SketchQuery {
     // The distance of the nearest centre, without the extra dimensions of dot.
     float nearest_centre() const { return nearest_; }
     size_t heap_bytes() const {
-        return tables_.size() + (entry_points_.capacity() + values_.capacity()) * sizeof(uint32_t);
+        return tables_.size() +
+               (entry_points_.capacity() + first_nodes_.capacity() + values_.capacity()) *
+                   sizeof(uint32_t);
     }
 
   private:
@@ -71,11 +79,11 @@ class SketchQuery {
                          of_tables_);
     }
 
-    uint32_t cells_ = 0, cells_taken_ = 0;
-    std::vector<uint32_t> entry_points_;
-    // The distances of the centres, with their numbers in the lowest byte.
-    std::array<int32_t, Sketcher::cells_max> untaken_{};
-    std::array<float, Sketcher::cells_max> centres_{};  // by any byte
+    NearCells cells_;
+    size_t cells_taken_ = 0;
+    std::vector<uint32_t> entry_points_, first_nodes_;
+    std::array<float, Sketcher::cells_max> centres_{}, margins_{};  // by any byte
+    bool has_own_margins_ = false;
     std::vector<float> values_;
     AlignedBytes tables_;
     vector::codes::EntryQuery query_;

@@ -40,7 +40,7 @@ class SketchSearch {
         sketches_.set_margin(SearchLimits::margin, UINT32_MAX);
         scratch_.frontier.clear();
         met_.clear();
-        meet(sketches_.entry_points(entrances, {.cells = 3, .nodes = 48}));
+        meet(sketches_.first_nodes(entrances, nodes_.shape().count));
         if (!visit_all()) return false;
         if (limits_.distance() == UINT32_MAX) {
             meet(entrances.nodes);  // some nodes can be reached only from the others

@@ -40,6 +40,30 @@ int32_t squares_between(const uint8_t* a, const uint8_t* b, size_t size) {
 
 }  // namespace
 
+void NearCells::start(std::span<const uint32_t> distances) {
+    GRAPE_DCHECK(!distances.empty() && distances.size() <= count_max);
+    size_ = distances.size();
+    known_ = 0;
+    for (uint32_t cell = 0; cell < distances.size(); ++cell)
+        unranked_[cell] = static_cast<int32_t>(distances[cell] / count_max * count_max + cell);
+}
+
+uint32_t NearCells::at(size_t rank) {
+    GRAPE_DCHECK(rank < size_);
+    for (; known_ <= rank; ++known_) {
+        int32_t least = INT32_MAX;
+        for (const int32_t each : std::span(unranked_).first(size_)) least = std::min(least, each);
+        unranked_[ranked_[known_] = static_cast<uint8_t>(least)] = INT32_MAX;
+    }
+    return ranked_[rank];
+}
+
+uint32_t NearCells::place() {
+    uint32_t out = 0;
+    for (size_t rank = 0; rank < 4; ++rank) out = out << 8 | at(std::min(rank, size_ - 1));
+    return out;
+}
+
 // The error of an estimate falls with the root of its bits, whatever the length of the vector is.
 // So long vectors need only some of their dimensions. Small codes are quick to compare themselves.
 SketchFormat SketchFormat::of(const GraphShape& shape, vector::codes::Packing packing) {
@@ -115,11 +139,12 @@ void Sketcher::make_query(uint8_t* code) const {
 // Let r be the code minus the centre, and l the levels. Then r is about -b / 2 * l, and the squared
 // distance of a query q is about
 //   |q - centre|^2 + r * r - b * l * (centre - origin) + b * l * (q - origin).
-uint16_t Sketcher::encode(const uint8_t* code, uint8_t* sketch) const {
+uint32_t Sketcher::encode(const uint8_t* code, uint8_t* sketch) const {
     Distances distances{};
     measure_centres(code, distances.data());
-    const uint32_t cell = nearest_of(distances, cells());
-    distances[cell] = UINT32_MAX;
+    NearCells near;
+    near.start(std::span(distances).first(cells()));
+    const uint32_t cell = near.at(0);
     const uint8_t* const middle = centre(cell);
     const int32_t squares = squares_between(code, middle, shape_.dim);
     const auto per_level =
@@ -148,7 +173,7 @@ uint16_t Sketcher::encode(const uint8_t* code, uint8_t* sketch) const {
                      extra_distance(code) - extra_distance(middle);
     base::store_le(sketch + format_.code_bytes(), rounded_to_half(a) >> 16 | b);
     sketch[format_.cell_at()] = static_cast<uint8_t>(cell);
-    return static_cast<uint16_t>(cell << 8 | nearest_of(distances, cells()));
+    return near.place();
 }
 
 }  // namespace grape::index::graph

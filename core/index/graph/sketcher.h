@@ -7,6 +7,7 @@
 // Immutable.
 #pragma once
 
+#include <array>
 #include <bit>
 #include <span>
 
@@ -28,19 +29,43 @@ struct SketchFormat {
     uint32_t cell_at() const { return code_bytes() + 4; }
 };
 
-// The entry points of a graph, cell by cell.
+// Where searches of a graph start.
 struct Entrances {
-    std::vector<uint32_t> nodes;
-    std::vector<uint32_t> ends;  // in `nodes`, by cell; empty without sketches
+    static constexpr uint32_t nodes_per_place = 16;
+
+    std::vector<uint32_t> nodes;  // the entry points, cell by cell
+    std::vector<uint32_t> ends;   // in `nodes`, by cell; empty without sketches
+    // The places of node 0 and of each further `nodes_per_place`; empty unless the nodes are sorted
+    // by their places.
+    std::vector<uint32_t> places;
 
     std::span<const uint32_t> of(size_t cell) const {
         return std::span(nodes).first(ends[cell]).subspan(cell == 0 ? 0 : ends[cell - 1]);
     }
 };
 
+// The cells in the order of their distances from one code.
+class NearCells {
+  public:
+    static constexpr uint32_t count_max = 256;
+
+    void start(std::span<const uint32_t> distances);
+    size_t size() const { return size_; }
+    // Cell number `rank` in that order.
+    uint32_t at(size_t rank);
+    // The four nearest cells, the first in the highest byte. Near codes often have near *places*.
+    uint32_t place();
+
+  private:
+    // The distances, with the numbers of their cells in the lowest byte.
+    std::array<int32_t, count_max> unranked_;
+    std::array<uint8_t, count_max> ranked_;
+    size_t size_ = 0, known_ = 0;
+};
+
 class Sketcher {
   public:
-    static constexpr uint32_t cells_max = 256, sample_per_cell = 32;
+    static constexpr uint32_t cells_max = NearCells::count_max, sample_per_cell = 32;
 
     static uint32_t cells_for(uint64_t nodes);
     // The sample has at least one code for each cell. Returns Code::cancelled if `stop` returns
@@ -62,9 +87,8 @@ class Sketcher {
     int32_t extra_distance(const uint8_t* code) const;
     // Writes the distance of each centre from a code.
     void measure_centres(const uint8_t* code, uint32_t* distances) const;
-    // Writes format().bytes. Returns the cell times 256, plus the second nearest one, so that
-    // near nodes often have the same *place*.
-    uint16_t encode(const uint8_t* code, uint8_t* sketch) const;
+    // Writes format().bytes, and returns the place.
+    uint32_t encode(const uint8_t* code, uint8_t* sketch) const;
     // Turns a copy of a node's code into that of a query.
     void make_query(uint8_t* code) const;
 

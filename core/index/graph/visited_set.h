@@ -28,7 +28,6 @@ class VisitedSet {
     }
     // Marks the node as visited. Returns false if it already was.
     bool visit(uint32_t node) { return std::exchange(marks_[size_t{node} + 1], mark_) != mark_; }
-    bool contains(uint32_t node) const { return marks_[size_t{node} + 1] == mark_; }
     // Visits the nodes, and writes the new ones to `fresh`, which needs room for all. Returns their
     // number.
     size_t visit_all(std::span<const uint32_t> nodes, uint32_t* fresh) {

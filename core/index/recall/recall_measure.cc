@@ -34,7 +34,7 @@ class Meter {
   private:
     struct Totals {
         RecallMeter meter;
-        double cost = 0;
+        double cost = 0, visits = 0;
     };
     base::Result<Totals> search_all(std::span<const ExactQuery> queries, uint32_t ef);
     base::Status search(const ExactQuery& exact, uint32_t ef, Totals& totals);
@@ -95,6 +95,7 @@ base::Status Meter::search(const ExactQuery& exact, uint32_t ef, Totals& totals)
     GRAPE_ASSIGN(const graph::GraphReply reply, graph_search(graph_, query, scratch_));
     totals.meter.add(top.unordered(), exact.wanted, exact.last_key);
     totals.cost += cost_of(reply);
+    totals.visits += static_cast<double>(reply.visits);
     return {};
 }
 
@@ -111,31 +112,39 @@ base::Result<RecallCurve> Meter::measure(bool needs_full_codes, float target) {
     constexpr double kScanPerRow = 40;
     const double scan =
         graph_.count() * (kScanPerRow + static_cast<double>(vectors_.shape.row_bytes()));
+    const auto queries = static_cast<double>(sample_.typical.size());
     const uint32_t ef_min = graph_.defaults().ef;
     RecallCurve out;
     out.needs_full_codes = needs_full_codes;
     graph_.set_recall(out);
     uint32_t reached = 0;
-    std::vector<double> costs;  // by step
+    std::vector<Totals> totals;  // by step
     for (const uint32_t ef : kEfs) {
         if (ef > ef_min && ef > graph_.count() / 4) break;  // searches scan then
         GRAPE_ASSIGN(const Totals typical, search_all(sample_.typical, ef));
-        const double cost = typical.cost / static_cast<double>(sample_.typical.size());
-        if (ef > kCheapEfMax && cost > scan) break;
+        if (ef > kCheapEfMax && typical.cost > queries * scan) break;
         GRAPE_ASSIGN(const Totals remote, search_all(sample_.remote, ef));
         const RecallCurve::Step step{ef, static_cast<float>(typical.meter.recall()),
                                      static_cast<float>(remote.meter.recall())};
         out.steps.push_back(step);
-        costs.push_back(cost);
+        totals.push_back(typical);
         if (ef < ef_min || !step.reaches(std::max(target, RecallCurve::default_target))) continue;
         if (step.reaches(1) || reached++ == kStepsBeyondTarget) break;
     }
     // Links are judged at the default recall, or at the collection's if that is lower.
     const RecallCurve::Step* const usual =
         out.step_for(target < RecallCurve::default_target ? target : 0, ef_min);
+    const auto totals_of = [&](const RecallCurve::Step* step) {
+        return totals[static_cast<size_t>(step - out.steps.data())];
+    };
     out.links_pay = graph_.count() < kJudgedNodesMin ||
-                    (usual != nullptr &&
-                     costs[static_cast<size_t>(usual - out.steps.data())] <= kScanShareMax * scan);
+                    (usual != nullptr && totals_of(usual).cost <= kScanShareMax * queries * scan);
+    if (const RecallCurve::Step* const step = out.step_for(0, ef_min)) {
+        const auto kept =
+            static_cast<double>(graph::candidates_kept(graph_, RecallCurve::results, step->ef, {}));
+        out.visits =
+            static_cast<uint16_t>(std::min(100 * totals_of(step).visits / queries / kept, 65535.0));
+    }
     return out;
 }
 

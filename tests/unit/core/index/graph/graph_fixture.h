@@ -103,6 +103,7 @@ inline BuiltGraph build_graph(const TestVectors& vectors, const GraphBuildOption
 inline BuiltGraph without_sketches(BuiltGraph graph) {
     graph.sketcher.reset();
     graph.entrances.ends.clear();
+    graph.entrances.places.clear();
     graph.defaults = {};
     return graph;
 }

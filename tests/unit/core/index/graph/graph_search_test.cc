@@ -72,41 +72,32 @@ TEST(GraphSearch, every_row_finds_itself) {
 
 // If the matching rows are known, the search compares all their codes instead of following links.
 // It must skip deleted rows and rows that are not in the graph.
-TEST(GraphSearch, rows_that_are_known_are_compared_by_their_codes) {
-    const TestVectors vectors = make_vectors(graph_shape(24), 3000, 12);
-    GraphFiles files;
-    const auto segment = files.open(files.write(build_graph(vectors)), vectors.shape);
-    std::mt19937_64 random(12);
-    ChunkedBitset hidden;
-    for (const uint32_t part : {2u, 20u, 300u, 5000u}) {
-        std::vector<uint32_t> rows, nodes;
-        for (uint32_t row = 0; row < 7 * 3100; ++row) {
-            if (random() % part == 0) rows.push_back(row);
+TEST(GraphSearch, compares_listed_nodes_with_and_without_sketches) {
+    for (const uint32_t dim : {24u, 48u}) {
+        const TestVectors vectors = make_vectors(graph_shape(dim), 3000, 12);
+        GraphFiles files;
+        const auto segment = files.open(files.write(build_graph(vectors)), vectors.shape);
+        std::mt19937_64 random(12);
+        for (const uint32_t part : {2u, 20u, 300u, 5000u}) {
+            std::vector<uint32_t> rows;
+            for (uint32_t i = 0; i < 3000; ++i) {
+                if (random() % part == 0) rows.push_back(TestVectors::row(i));
+            }
+            const std::vector<uint32_t> nodes = nodes_of(*segment, rows);
+            GraphTester tester(vectors);
+            const auto asked = [&](GraphQuery& query) { query.nodes = nodes; };
+            const auto matches = [&](uint32_t row) {
+                return std::ranges::binary_search(rows, row);
+            };
+            EXPECT_GE(tester.recall(*segment, 10, asked, matches), 0.999) << part;
+            EXPECT_EQ(tester.search(*segment, 0, 4000, asked).found.size(), nodes.size());
         }
-        for (const uint32_t row : rows) {
-            const uint32_t node = *segment->find(row);
-            if (node != kNoNode && random() % 10 == 0) hidden.set(node, part);
-            if (node != kNoNode && !hidden.test(node)) nodes.push_back(node);
-        }
-        GraphTester tester(vectors);
-        const auto asked = [&](GraphQuery& query) {
-            query.rows = &rows;
-            query.deleted = &hidden;
-        };
-        const auto matches = [&](uint32_t row) {
-            return std::binary_search(rows.begin(), rows.end(), row) &&
-                   !hidden.test(*segment->find(row));
-        };
-        EXPECT_GE(tester.recall(*segment, 10, asked, matches), 0.999) << part;
-        const auto answer = tester.search(*segment, 0, 4000, asked);
-        EXPECT_EQ(answer.found.size(), nodes.size());
-        EXPECT_EQ(answer.reply.visits, nodes.size());
     }
 }
 
 // Vector i equals vector i % 100, so each of the 100 linked nodes has three copies.
-TEST(GraphSearch, known_rows_with_equal_vectors_share_one_comparison) {
-    TestVectors vectors = make_vectors(graph_shape(24), 100, 13);
+void expect_each_copy_once(uint32_t dim) {
+    TestVectors vectors = make_vectors(graph_shape(dim), 100, 13);
     BuiltGraph graph = build_graph(vectors);
     const std::vector<uint8_t> distinct = vectors.stored;
     for (int i = 0; i < 3; ++i)
@@ -120,20 +111,23 @@ TEST(GraphSearch, known_rows_with_equal_vectors_share_one_comparison) {
     for (const uint32_t part : {1u, 2u, 3u, 7u, 150u}) {
         EveryThird test(part);
         std::vector<uint32_t> rows, found;
-        std::set<uint32_t> originals;
         for (uint32_t i = 0; i < 400; i += part) {
             rows.push_back(TestVectors::row(i));
-            originals.insert(i % 100);
         }
+        const std::vector<uint32_t> nodes = nodes_of(*segment, rows);
         const auto answer = GraphTester(vectors).search(*segment, 0, 400, [&](GraphQuery& query) {
-            query.rows = &rows;
+            query.nodes = nodes;
             query.test = &test;
         });
         for (const Candidate& each : answer.found) found.push_back(each.row);
         std::ranges::sort(found);
         EXPECT_EQ(found, rows) << part;
-        EXPECT_EQ(answer.reply.visits, originals.size()) << part;
     }
+}
+
+TEST(GraphSearch, a_node_that_is_listed_for_several_copies_gives_each_once) {
+    expect_each_copy_once(24);
+    expect_each_copy_once(48);
 }
 
 TEST(GraphSearch, small_graphs_answer_exactly) {

@@ -25,10 +25,6 @@ Code use(GraphFiles& files, const TestVectors& vectors, std::string_view content
                                             location, vectors.shape);
     if (!segment.ok()) return segment.status().code();
     for (uint32_t row = 0; row < 20; ++row) static_cast<void>((*segment)->find(row));
-    const std::vector<uint32_t> rows = {0, 1, 5, 8, 15, 21, 1000};
-    if (const auto nodes = (*segment)->find_all(rows); nodes.ok()) {
-        for (const uint32_t node : *nodes) EXPECT_LT(node, (*segment)->count());
-    }
     static_cast<void>(GraphTester(vectors).search(**segment, 0, 5));
     auto builder = GraphBuilder::create(vectors.shape, {}, {}, {}, {*segment, {}});
     if (builder.ok()) static_cast<void>((*builder)->run());
@@ -58,23 +54,6 @@ TEST(GraphSegment, gives_back_what_was_written) {
     }
 }
 
-TEST(GraphSegment, finds_the_nodes_of_many_rows) {
-    const TestVectors vectors = make_vectors(graph_shape(4), 500, 10, 0);
-    GraphFiles files;
-    const auto segment = files.open(files.write(build_graph(vectors)), vectors.shape);
-    std::mt19937_64 random(10);
-    for (const uint32_t part : {1u, 2u, 7u, 100u, 4000u}) {
-        std::vector<uint32_t> rows, wanted;
-        for (uint32_t row = 0; row < 4000; ++row) {
-            if (random() % part != 0) continue;
-            rows.push_back(row);
-            const uint32_t node = *segment->find(row);
-            if (node != kNoNode) wanted.push_back(node);
-        }
-        EXPECT_EQ(*segment->find_all(rows), wanted) << part;
-    }
-}
-
 TEST(GraphSegment, refuses_a_section_of_another_vector) {
     const TestVectors vectors = make_vectors(graph_shape(30), 50, 2);
     GraphFiles files;
@@ -99,10 +78,10 @@ TEST(GraphSegment, tells_an_earlier_version_from_damage) {
     GraphFiles files;
     const auto section = files.write(build_graph(vectors));
     std::string content = files.content(section);
-    for (uint32_t version = 0; version < 12; ++version) {
+    for (uint32_t version = 0; version < 13; ++version) {
         base::store_le(content.data() + 4, version);
-        const Code other = version >= 4 && version < 10 ? Code::unsupported : Code::corrupt;
-        EXPECT_EQ(use(files, vectors, content, section.location), version == 10 ? Code::ok : other);
+        const Code other = version >= 4 && version < 11 ? Code::unsupported : Code::corrupt;
+        EXPECT_EQ(use(files, vectors, content, section.location), version == 11 ? Code::ok : other);
     }
 }
 

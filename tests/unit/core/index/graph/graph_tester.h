@@ -10,6 +10,12 @@
 
 namespace grape::index::graph {
 
+// For GraphQuery::nodes. All rows must have nodes.
+inline std::vector<uint32_t> nodes_of(const GraphSegment& segment, std::vector<uint32_t> rows) {
+    for (uint32_t& each : rows) each = segment.original_of(*segment.find(each));
+    return rows;
+}
+
 class GraphTester {
   public:
     explicit GraphTester(const TestVectors& vectors) : vectors_(vectors) {

@@ -53,8 +53,9 @@ TEST(PackedGraph, scores_enough_rows_of_a_cluster_far_from_the_query) {
     GraphFiles files;
     const auto segment =
         files.open(files.write(build_graph(vectors, packed_by(Packing::bits1))), vectors.shape);
-    const auto change = [&rows](GraphQuery& query) {
-        query.rows = &rows;
+    const std::vector<uint32_t> nodes = nodes_of(*segment, rows);
+    const auto change = [&nodes](GraphQuery& query) {
+        query.nodes = nodes;
         query.ef = kCount / 2;
     };
     const auto is_far = [](uint32_t row) { return TestVectors::index(row) % 2 != 0; };
@@ -104,12 +105,13 @@ TEST(PackedGraph, every_placement_gives_the_same_answers) {
     for (const Packing packing : {Packing::bits1, Packing::bits1_5, Packing::bits0_5}) {
         const auto section = files.write(build_graph(vectors, packed_by(packing)), 100);
         const auto pinned = files.open(section, vectors.shape, Placement::pinned);
+        const std::vector<uint32_t> nodes = nodes_of(*pinned, rows);
         for (const auto placement : {Placement::cached, Placement::cold}) {
             const auto segment = files.open(section, vectors.shape, placement);
             for (size_t query = 0; query < vectors.queries.size(); ++query) {
                 for (const bool by_rows : {false, true}) {
                     const auto change = [&](GraphQuery& asked) {
-                        asked.rows = by_rows ? &rows : nullptr;
+                        if (by_rows) asked.nodes = nodes;
                     };
                     expect_equal(tester.search(*segment, query, 10, change),
                                  tester.search(*pinned, query, 10, change));

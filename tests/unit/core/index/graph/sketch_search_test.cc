@@ -1,4 +1,5 @@
 // Graphs with sketches: all formats, filters and deletions, clusters, and damaged files.
+#include "core/index/dense/costs.h"
 #include "tests/unit/core/index/graph/graph_tester.h"
 
 namespace grape::index::graph {
@@ -57,6 +58,55 @@ TEST(SketchSearch, visits_more_nodes_where_sketches_say_little) {
     GraphFiles files;
     const auto segment = files.open(files.write(build_graph(vectors)), vectors.shape);
     EXPECT_GE(GraphTester(vectors).recall(*segment, 10), 0.995);
+}
+
+// The errors of estimates grow with the distance of their cell, here to many times those of the
+// nearest one.
+TEST(SketchSearch, finds_listed_nodes_that_are_far_from_the_query) {
+    for (const uint32_t dim : {64u, 300u, 600u}) {
+        TestVectors vectors = make_vectors(graph_shape(dim), 2000, 1);
+        std::mt19937_64 random(dim);
+        const std::vector<float> near(dim, 0), far = clumped(random, near, 3);
+        std::vector<uint32_t> rows;
+        for (uint32_t i = 0; i < 2000; ++i) {
+            const auto values = i % 2 == 0 ? clumped(random, near, 0.05F) : clumped(random, far, 1);
+            std::memcpy(&vectors.stored[i * vectors.shape.row_bytes()], values.data(),
+                        vectors.shape.row_bytes());
+            if (i % 2 != 0) rows.push_back(TestVectors::row(i));
+        }
+        for (std::vector<float>& query : vectors.queries) query = clumped(random, near, 0.05F);
+        GraphFiles files;
+        const auto segment = files.open(files.write(build_graph(vectors)), vectors.shape);
+        const std::vector<uint32_t> nodes = nodes_of(*segment, rows);
+        const auto change = [&nodes](GraphQuery& query) { query.nodes = nodes; };
+        const auto is_far = [](uint32_t row) { return TestVectors::index(row) % 2 != 0; };
+        EXPECT_GE(GraphTester(vectors).recall(*segment, 10, change, is_far), 0.99) << dim;
+    }
+}
+
+// Without links, a search has only its first nodes and the entry points.
+TEST(SketchSearch, starts_next_to_the_query) {
+    TestVectors vectors = vectors_of_rank(graph_shape(48), 4000, 12);
+    BuiltGraph graph = build_graph(vectors);
+    for (uint32_t node = 0; node < 4000; ++node) graph.set_links(node, {});
+    for (uint32_t i = 0; i < vectors.queries.size(); ++i)
+        std::memcpy(vectors.queries[i].data(), vectors.at(i), vectors.shape.row_bytes());
+    GraphFiles files;
+    const auto segment = files.open(files.write(graph), vectors.shape);
+    EXPECT_GE(GraphTester(vectors).recall(*segment, 1), 0.9);
+}
+
+TEST(SketchSearch, costs_more_under_a_filter_if_the_stored_measurement_has_many_visits) {
+    const TestVectors vectors = vectors_of_rank(graph_shape(48), 100, 12);
+    GraphFiles files;
+    const auto segment = files.open(files.write(build_graph(vectors)), vectors.shape);
+    const auto cost_with = [&](uint16_t visits) {
+        segment->set_recall(
+            RecallCurve::decode(RecallCurve{.steps = {}, .visits = visits}.encode()));
+        return dense::Costs::visits_per_candidate(*segment);
+    };
+    EXPECT_EQ(cost_with(50), cost_with(0));
+    EXPECT_GT(cost_with(400), 2 * cost_with(0));
 }
 
 TEST(SketchSearch, finds_results_behind_deleted_nodes) {
