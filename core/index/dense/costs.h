@@ -45,7 +45,7 @@ struct Costs {
     static double listed_nodes(const graph::GraphSegment& graph, double results, double rows) {
         if (!graph.is_fast()) return rows * (looked_up_row + graph_code(graph));
         const double sketch = graph.sketches().stride() <= vector::codes::kCodeLineBytes ? 25 : 33;
-        return rows * (looked_up_row + sketch) +
+        return start + rows * (looked_up_row + sketch) +
                std::min(rows, 100 + 8 * results) * graph_code(graph);
     }
     // If a filter passes m of n rows, a graph search makes this many visits times n / m for each

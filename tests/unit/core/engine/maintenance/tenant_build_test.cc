@@ -91,15 +91,14 @@ class Tenants : public Graphs {
 TEST_F(Tenants, searches_stay_right_while_vectors_and_tenants_change) {
     for (const auto& [distance, memory] :
          {std::pair("Euclid", "cached"), {"Cosine", "cold"}, {"Dot", "cold"}}) {
-        // In memory, the codes of the graph are faster for the smallest tenants.
+        // In memory, the sketches of the graph are faster for small tenants.
         const bool is_cold = std::string_view(memory) == "cold";
         TestDatabase database(path() + distance, sizes_for_tenants());
         fill(database, distance, memory);
         mark(database, 0, 3000);
-        for (const char* const tenant : {R"("big")", R"("a")"}) {
-            EXPECT_TRUE(uses_index(database, tenant)) << distance << tenant;
-        }
-        EXPECT_EQ(uses_index(database, R"("t3")"), is_cold) << distance;
+        EXPECT_TRUE(uses_index(database, R"("big")")) << distance;
+        for (const char* const tenant : {R"("a")", R"("t3")"})
+            EXPECT_EQ(uses_index(database, tenant), is_cold) << distance << tenant;
         for (uint64_t round = 0; round < 3; ++round) {
             database.ask<reply::WriteReply>(deletion("a", 4000 + 300 * round, 200));
             put(database, 300 * round, 200);  // other vectors for the same tenants
@@ -111,7 +110,7 @@ TEST_F(Tenants, searches_stay_right_while_vectors_and_tenants_change) {
             if (round == 0) database.run(R"({"flush": {}})");
             if (round == 1) database.reopen();
         }
-        EXPECT_TRUE(uses_index(database, R"("a")")) << distance;
+        EXPECT_TRUE(uses_index(database, is_cold ? R"("a")" : R"("big")")) << distance;
     }
 }
 
