@@ -45,7 +45,7 @@ struct RecallCurve {
     bool needs_full_codes = false;
     // Whether searches with the default effort are clearly faster than a scan.
     bool links_pay = true;
-    uint16_t visits = 0;  // of those searches, for 100 candidates that they keep
+    uint16_t visits = 0;  // of a default search, for each 100 candidates that it keeps
 
     // Returns the first step that reaches `target`, or null if only a scan does. 0 stands for the
     // default target, and for steps of at least `default_ef_min`.

@@ -52,7 +52,7 @@ struct GraphQuery {
     // If set, only these linked nodes are compared. Each, or one of its copies, must be able to be
     // a result. They may repeat.
     std::optional<std::span<const uint32_t>> nodes;
-    // Among them, by how many standard deviations the estimate of a result may be too far away.
+    // With `nodes`: by how many standard deviations the estimate of a result may be too high.
     float deviations = 3;
     double missed_max = 1;  // the share of the results that a packing may hide
     ExactKeys exact_keys;

@@ -49,9 +49,9 @@ class SketchQuery {
     void set_margin(float deviations, uint32_t distance) {
         query_.shift = shift_ - deviations * deviation_at(distance, nearest_);
     }
-    // Instead, estimates are too low by so many of their own deviations, in any cell.
+    // Like set_margin(), but with the deviation of the cell that each node is in.
     void set_own_margins(float deviations);
-    // That standard deviation for one sketch of any cell.
+    // The standard deviation of the error for one sketch of any cell.
     float deviation_of(const uint8_t* sketch, uint32_t distance) const {
         const uint32_t b = base::load_le<uint16_t>(sketch + query_.code_bytes + 2);
         const float centre = std::max(centres_[sketch[query_.code_bytes + 4]] - extra_, nearest_);
