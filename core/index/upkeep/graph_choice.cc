@@ -43,6 +43,11 @@ bool has_large_graph(const dense::Sizes& sizes, const dense::Parts& parts) {
     return parts.graph && parts.graph->segment->count() / 6 >= sizes.partition_vectors_min;
 }
 
+// Whether writes go on, and nobody searches.
+bool is_loading(const IndexChoice& choice, uint64_t percent) {
+    return percent == kUnindexedPercentBusy && !*choice.segments.is_searched;
+}
+
 bool partitions_have_traces(const IndexChoice& choice) {
     const auto has_traces = [](const cells::CellSet::Part& part) {
         return part.file->has_traces();
@@ -127,7 +132,7 @@ bool IndexChoice::is_graph_due(uint64_t percent) const {
         return true;
     }
     // Each build has fixed costs, which the shards of a collection would all pay at each step.
-    if (percent == kUnindexedPercentBusy && !*segments.is_searched)
+    if (is_loading(*this, percent))
         vectors_min = std::min(vectors_min, UINT64_MAX / sizes.shard_divisor) * sizes.shard_divisor;
     if (vectors < vectors_min || waits_for_partitions(*this)) return false;
     if (parts.graph && (needs_rebuild(*parts.graph) || needs_packing(*parts.graph, settings))) {
@@ -151,9 +156,14 @@ bool IndexChoice::has_only_partitions() const {
     return has_token_index(settings) || has_outgrown_graphs();
 }
 
+// The memory can hold a hundred thousand short vectors, which every search would scan.
+bool IndexChoice::flushes_for_partitions(uint64_t percent) const {
+    return has_only_partitions() || (has_large_graph(sizes, parts) && !is_loading(*this, percent));
+}
+
 bool IndexChoice::are_new_vectors_due(uint64_t percent) const {
     const bool replaces = is_graph_replaced();
-    const bool flushes = has_only_partitions();
+    const bool flushes = flushes_for_partitions(percent);
     uint64_t uncovered = 0;
     for (const SegmentView& segment : segments.all) {
         if (!segment.data->in_file() && !flushes) continue;
@@ -163,8 +173,7 @@ bool IndexChoice::are_new_vectors_due(uint64_t percent) const {
     const uint64_t least =
         partition_vectors_min(sizes, settings) / (has_large_graph(sizes, parts) ? 2 : 1);
     const uint64_t width = cells::vectors_per_row(segments.all, settings.dense_bytes());
-    const bool is_loading = percent == kUnindexedPercentBusy && !*segments.is_searched;
-    const uint64_t part = is_loading ? 4 : 64;
+    const uint64_t part = is_loading(*this, percent) ? 4 : 64;
     return vectors * width >= graph_vectors_min(sizes, settings, percent == 0) &&
            vectors >= least / 64 && uncovered * width >= least &&
            uncovered >= count_partitioned(segments) / part;
@@ -181,8 +190,7 @@ bool IndexChoice::are_partitions_due(uint64_t percent) const {
                (files.size() > 1 && optimize_joins_partitions());
     // A bulk load would copy its entries again and again.
     const uint64_t listed = parts.partitions.current(segments.all);
-    if (percent == kUnindexedPercentBusy && !*segments.is_searched)
-        return missing >= std::max(least, listed);
+    if (is_loading(*this, percent)) return missing >= std::max(least, listed);
     return missing > std::max(least / 64, listed / 256);
 }
 
@@ -227,8 +235,7 @@ bool IndexChoice::are_tenants_due(uint64_t percent) const {
                files.front().file->facts().version != state.version;
     }
     // A bulk load would group its vectors again and again.
-    if (percent == kUnindexedPercentBusy && !*segments.is_searched)
-        return missing >= std::max(least, listed);
+    if (is_loading(*this, percent)) return missing >= std::max(least, listed);
     return missing > std::max(least / 4, listed / 16);
 }
 

@@ -28,15 +28,14 @@ struct IndexChoice {
     // that minimum; with 0 percent, one deleted node is enough.
     bool is_graph_due(uint64_t percent) const;
     // Whether partitions take the place of the graph, because the collection asks for it, even the
-    // smallest one is too large, or its links do not pay. Vectors in memory then count for
-    // are_partitions_due() too.
+    // smallest one is too large, or its links do not pay.
     bool has_outgrown_graphs() const;
     // If the links of the last graph did not pay, the next one is tried when as many vectors as it
     // had are new or replaced. Returns how many are still missing.
     uint64_t vectors_until_graph() const;
     // Whether the next partitions take all vectors, and the graph ends when they are complete.
     bool is_graph_replaced() const;
-    // Whether the vectors in files that no index has are enough for a new file, and a part of the
+    // Whether the vectors that no index has are enough for a new file, and a part of the
     // partitioned ones, which is larger during a bulk load. A multi-vector counts as all its
     // vectors. With 0 percent, one vector is enough for existing partitions.
     bool are_new_vectors_due(uint64_t percent) const;
@@ -51,8 +50,10 @@ struct IndexChoice {
     // Whether optimize() replaces all files of the partitions instead of appending one. It does so
     // if deleted vectors have left traces, or if the cells were made for a graph.
     bool optimize_joins_partitions() const;
-    // Whether vectors in memory are flushed for partitions, because no graph will take them.
+    // Whether no graph will take the vectors.
     bool has_only_partitions() const;
+    // Whether vectors in memory count for partitions, and are flushed for their build.
+    bool flushes_for_partitions(uint64_t percent) const;
     // Whether the cells of tenants lack more than a small part of the vectors, or have a file to
     // replace. They exist if a field has the option `is_tenant`, from `partition_vectors_min`
     // vectors on. With 0 percent, any change is enough.

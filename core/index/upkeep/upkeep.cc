@@ -29,7 +29,7 @@ Status update_graph(Host& host, uint64_t percent) {
 Status update_partitions(Host& host, uint64_t percent, bool graph_failed) {
     bool flushes = false;
     const auto is_due = [&](const IndexChoice& now) {
-        flushes = now.has_only_partitions();
+        flushes = now.flushes_for_partitions(percent);
         return now.are_partitions_due(percent) &&
                (graph_failed || percent == 0 || !now.is_graph_due(percent));
     };

@@ -129,6 +129,25 @@ TEST_F(Partitioned, need_no_flush_by_the_user) {
     EXPECT_TRUE(test::wait_until([&] { return about(database).indexed_vectors == 1000; }));
 }
 
+TEST_F(Partitioned, new_vectors_of_a_large_graph_need_no_flush_by_the_user) {
+    TestDatabase database(path(), sizes_for_partitions(true), true);
+    database.run(R"({"pause_background": {}})");
+    fill(database);
+    database.run(R"({"resume_background": {}})");
+    const std::string graph = graph_files().front();
+    put(database, 4000, 150);
+    EXPECT_TRUE(test::wait_until([&] {
+        fake_clock().now_us += 100'000;  // the writes pause
+        return about(database).indexed_vectors == 4150;
+    }));
+    // Now the clock stands still, so the writes never pause. But there are searches.
+    expect_right(database);
+    put(database, 4150, 150);
+    EXPECT_TRUE(test::wait_until([&] { return about(database).indexed_vectors == 4300; }));
+    EXPECT_EQ(graph_files().front(), graph);
+    expect_right(database);
+}
+
 TEST_F(Partitioned, damage_is_repaired_wherever_it_is) {
     dim = 64;
     TestDatabase database(path(), sizes_for_partitions(false), true);
