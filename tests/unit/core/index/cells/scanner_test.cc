@@ -130,7 +130,7 @@ void expect_screen_to_keep_near_points(uint32_t dim, uint32_t first, uint32_t en
 }
 
 TEST(Scanner, screens_out_hardly_any_entry_within_the_bound) {
-    for (const uint32_t dim : {200U, 384U, 391U, 832U}) {
+    for (const uint32_t dim : {96U, 100U, 128U, 160U, 200U, 256U, 300U, 384U, 391U, 832U}) {
         expect_screen_to_keep_near_points(dim, 0, dim, false);
         expect_screen_to_keep_near_points(dim, 0, dim / 3, true);
         expect_screen_to_keep_near_points(dim, dim - dim / 3, dim, false);
