@@ -21,7 +21,10 @@ namespace {
 constexpr uint32_t kBlockBytes = 1u << 20;
 // An in-memory segment gets a new block only once it has this many more vectors; until then, these
 // get exact scores.
-constexpr uint32_t kBlockVectorsMin = 128, kBlockVectorsMinOfSearch = 1024;
+constexpr uint32_t kBlockVectorsMin = 128;
+// Searches leave fewer vectors than this to the next write, until so many have scanned them that
+// this has cost about as much as their codes.
+constexpr uint32_t kVectorsLeftMax = 1024, kSearchesWaitingMax = 32;
 constexpr uint32_t kCentreSample = 32;
 // Shorter vectors have too coarse codes, and are quick to compare.
 constexpr uint32_t kCodeDimsMin = 48;
@@ -68,11 +71,10 @@ class SegmentCodes {
     // Quantises the next vectors that have no code yet and adds them as a block. Returns false if
     // there are none, too few for a block or not enough memory, or if another thread is adding a
     // block.
-    Result<bool> extend(const SegmentView& segment, uint32_t count_min);
+    Result<bool> extend(const SegmentView& segment, bool may_wait);
 
   private:
-    Result<bool> add_block(const SegmentView& segment, uint32_t count_min)
-        GRAPE_REQUIRES(encoding_);
+    Result<bool> add_block(const SegmentView& segment, bool may_wait) GRAPE_REQUIRES(encoding_);
     Status fill(const SegmentView& segment, CodeBlock& block) const GRAPE_REQUIRES(encoding_);
 
     const Space& space_;
@@ -80,13 +82,14 @@ class SegmentCodes {
     std::atomic<CodeBlock*> first_{nullptr};
     base::Mutex encoding_;
     CodeBlock* last_ GRAPE_GUARDED_BY(encoding_) = nullptr;
+    uint32_t searches_waiting_ GRAPE_GUARDED_BY(encoding_) = 0;  // since the last block
 };
 
-Result<bool> SegmentCodes::extend(const SegmentView& segment, uint32_t count_min) {
+Result<bool> SegmentCodes::extend(const SegmentView& segment, bool may_wait) {
     if (!encoding_.try_lock()) return false;
     Result<bool> added = false;
     try {
-        added = add_block(segment, count_min);
+        added = add_block(segment, may_wait);
     } catch (const std::bad_alloc&) {
     }
     encoding_.unlock();
@@ -94,10 +97,15 @@ Result<bool> SegmentCodes::extend(const SegmentView& segment, uint32_t count_min
     return added;
 }
 
-Result<bool> SegmentCodes::add_block(const SegmentView& segment, uint32_t count_min) {
+Result<bool> SegmentCodes::add_block(const SegmentView& segment, bool may_wait) {
     const uint32_t first = last_ == nullptr ? 0 : last_->end;
     if (first >= segment.length) return false;
-    if (!segment.data->in_file() && segment.length - first < count_min) return false;
+    if (const uint32_t left = segment.length - first; !segment.data->in_file()) {
+        if (left < kBlockVectorsMin) return false;
+        if (may_wait && left < kVectorsLeftMax && ++searches_waiting_ < kSearchesWaitingMax)
+            return false;
+    }
+    searches_waiting_ = 0;
     auto block = std::make_unique<CodeBlock>();
     block->end = first;
     GRAPE_TRY(fill(segment, *block));
@@ -175,8 +183,7 @@ Status UnindexedVectors::search(std::span<const SegmentView> segments, const Fla
         if (!is_left(segment)) continue;
         const std::shared_ptr<SegmentCodes> codes = codes_of(segment);
         const bool grows = number + 1 == segments.size();
-        const uint32_t count_min = grows ? kBlockVectorsMinOfSearch : kBlockVectorsMin;
-        if (extends) GRAPE_TRY(codes->extend(segment, count_min).status());
+        if (extends) GRAPE_TRY(codes->extend(segment, grows).status());
         uint32_t end = 0;
         for (const CodeBlock* block = codes->first(); block != nullptr && end < segment.length;
              block = block->next.load(std::memory_order_acquire)) {
@@ -198,7 +205,7 @@ Status UnindexedVectors::encode(std::span<const SegmentView> segments) {
         if (segment.uncovered() == 0) continue;
         const std::shared_ptr<SegmentCodes> codes = codes_of(segment);
         for (bool added = true; added;) {
-            GRAPE_ASSIGN(added, codes->extend(segment, kBlockVectorsMin));
+            GRAPE_ASSIGN(added, codes->extend(segment, false));
         }
     }
     return {};

@@ -171,6 +171,16 @@ TEST(UnindexedVectors, of_later_commits_are_not_found) {
     }
 }
 
+TEST(UnindexedVectors, get_their_codes_from_many_searches_if_no_write_follows) {
+    NewVectors world(make_vectors(graph_shape(64), 1000, 3));  // the graph has the first segment
+    const std::vector<float>& query = world.vectors().queries.front();
+    world.search(query, true);
+    EXPECT_EQ(world.unindexed().heap_bytes(), 0u);
+    for (int i = 0; i < 40; ++i) world.search(query, true);
+    EXPECT_GT(world.unindexed().heap_bytes(), 500u * 24);
+    EXPECT_GE(world.recall(), 0.995);
+}
+
 TEST(UnindexedVectors, lose_their_codes_with_their_run) {
     NewVectors world(make_vectors(graph_shape(64), 3000, 5));
     ASSERT_TRUE(world.unindexed().encode(world.segments).ok());
