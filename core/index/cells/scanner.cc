@@ -211,7 +211,8 @@ void Scanner::add_screened(uint32_t count) {
     constexpr uint32_t kStep = vector::codes::kEntryStepBytes, kJudgedMin = 256;
     Frame& frame = frames_[0];
     const uint32_t code_bytes = frame.query.code_bytes;
-    if (code_bytes < kStep + kStep / 2 || bound_ == HUGE_VALF || 3 * passed_ > screened_ + kJudgedMin)
+    if (code_bytes < kStep + kStep / 2 || bound_ == HUGE_VALF ||
+        3 * passed_ > screened_ + kJudgedMin)
         return add_first(count);
     const uint32_t skipped_bytes = code_bytes - (code_bytes < 6 * kStep ? kStep : 2 * kStep);
     if (frame.screen.compare == nullptr) make_screen(frame, skipped_bytes);

@@ -156,14 +156,17 @@ bool IndexChoice::has_only_partitions() const {
     return has_token_index(settings) || has_outgrown_graphs();
 }
 
-// The memory can hold a hundred thousand short vectors, which every search would scan.
+// The memory can hold a hundred thousand short vectors, which every search would scan. optimize()
+// leaves them out: in its file for all vectors, they would make each search of the graph walk that.
 bool IndexChoice::flushes_for_partitions(uint64_t percent) const {
-    return has_only_partitions() || (has_large_graph(sizes, parts) && !is_loading(*this, percent));
+    if (has_only_partitions()) return true;
+    return percent != 0 && has_large_graph(sizes, parts) && !is_loading(*this, percent) &&
+           are_new_vectors_due(percent, true);
 }
 
-bool IndexChoice::are_new_vectors_due(uint64_t percent) const {
+bool IndexChoice::are_new_vectors_due(uint64_t percent, bool with_memory) const {
     const bool replaces = is_graph_replaced();
-    const bool flushes = flushes_for_partitions(percent);
+    const bool flushes = with_memory || has_only_partitions();
     uint64_t uncovered = 0;
     for (const SegmentView& segment : segments.all) {
         if (!segment.data->in_file() && !flushes) continue;
@@ -181,7 +184,8 @@ bool IndexChoice::are_new_vectors_due(uint64_t percent) const {
 
 bool IndexChoice::are_partitions_due(uint64_t percent) const {
     if (!has_token_index(settings) && !can_partition(settings)) return false;
-    if (are_partitions_worn() || are_new_vectors_due(percent)) return true;
+    if (are_partitions_worn() || are_new_vectors_due(percent, flushes_for_partitions(percent)))
+        return true;
     const std::span<const cells::CellSet::Part> files = parts.partitions.parts();
     const uint64_t least = sizes.partition_vectors_min, missing = count_unlisted();
     if (files.empty()) return missing >= 2 * least;

@@ -37,8 +37,9 @@ struct IndexChoice {
     bool is_graph_replaced() const;
     // Whether the vectors that no index has are enough for a new file, and a part of the
     // partitioned ones, which is larger during a bulk load. A multi-vector counts as all its
-    // vectors. With 0 percent, one vector is enough for existing partitions.
-    bool are_new_vectors_due(uint64_t percent) const;
+    // vectors. With 0 percent, one vector is enough for existing partitions. Next to a graph, those
+    // in memory only count `with_memory`.
+    bool are_new_vectors_due(uint64_t percent, bool with_memory = false) const;
     // Whether that is so, or the partitions are worn, or they lack many vectors of the graph. With
     // 0 percent, one unused entry is enough, or a further file that optimize() would join.
     bool are_partitions_due(uint64_t percent) const;
@@ -52,7 +53,7 @@ struct IndexChoice {
     bool optimize_joins_partitions() const;
     // Whether no graph will take the vectors.
     bool has_only_partitions() const;
-    // Whether vectors in memory count for partitions, and are flushed for their build.
+    // Whether the vectors in memory are flushed before partitions are built.
     bool flushes_for_partitions(uint64_t percent) const;
     // Whether the cells of tenants lack more than a small part of the vectors, or have a file to
     // replace. They exist if a field has the option `is_tenant`, from `partition_vectors_min`
