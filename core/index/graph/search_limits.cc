@@ -40,7 +40,7 @@ void SearchLimits::keep_promising(std::vector<uint64_t>& starts) const {
 }
 
 // In a tight cluster, the errors of estimates exceed the differences between the candidates. So a
-// search also visits all nodes that may be nearer than most of its results.
+// search also visits all nodes that may be nearer than its last result.
 void SearchLimits::add_result(uint32_t distance, uint32_t node, float deviation) {
     deviation_ = accepted_ == 0 ? deviation : (3 * deviation_ + deviation) / 4;
     pool_.insert(distance, node, true);
@@ -62,8 +62,9 @@ void SearchLimits::add_result(uint32_t distance, uint32_t node, float deviation)
     const uint32_t most = pool_.distance_at(std::max(rank / 2, std::min(rank, kResultsMin)) - 1);
     // Near copies share the error of their estimates, so a search would lose all of them at once.
     const bool are_copies = 8 * static_cast<float>(most - pool_.distance_at(0)) < deviation_;
-    const float doubtful =
-        static_cast<float>(most) + (are_copies ? kDeviationsMost - margin : doubt_) * deviation_;
+    const float doubtful = std::max(
+        static_cast<float>(pool_.distance_at(rank - 1)) + doubt_ * deviation_,
+        are_copies ? static_cast<float>(most) + (kDeviationsMost - margin) * deviation_ : 0);
     estimate_ = std::max(static_cast<float>(distance_), doubtful) + 1;
     passing_estimate_ = std::max(passing_estimate_, doubtful);
 }
