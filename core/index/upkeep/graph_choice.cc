@@ -43,7 +43,7 @@ bool has_large_graph(const dense::Sizes& sizes, const dense::Parts& parts) {
     return parts.graph && parts.graph->segment->count() / 6 >= sizes.partition_vectors_min;
 }
 
-// Whether writes go on, and nobody searches.
+// Whether writes go on without any search.
 bool is_loading(const IndexChoice& choice, uint64_t percent) {
     return percent == kUnindexedPercentBusy && !*choice.segments.is_searched;
 }
