@@ -109,10 +109,10 @@ def test_recall_is_high_and_reported_on_any_shape():
 def test_many_results_are_found_in_tight_clusters():
     """The errors of sketches exceed the differences between the results."""
     rng = np.random.default_rng(2)
-    vectors = embeddings(rng, 6000 + QUERIES, 768, 32)
-    vectors += rng.normal(size=(3, 768))[rng.integers(0, 3, len(vectors))]
+    vectors = embeddings(rng, 6000 + QUERIES, 640, 32)
+    vectors += rng.normal(size=(3, 640))[rng.integers(0, 3, len(vectors))]
     with grapedb.open("db") as db:
-        points = create(db, 768, "Euclid")
+        points = create(db, 640, "Euclid")
         points.upsert(list(range(6000)), vectors[:6000].astype("float32"))
         points.optimize()
         assert graph_of(points)["codes"] == "bytes" and points.explain(limit=100)["search"] == "graph"

@@ -11,7 +11,7 @@ namespace grape::index::graph {
 namespace {
 
 constexpr uint32_t kMagic = 0x31524747;  // "GGR1"
-constexpr uint32_t kVersion = 12;
+constexpr uint32_t kVersion = 11;
 constexpr uint32_t kStoredEntryPointsMax = 16384;
 constexpr uint32_t kDegreeMaxStored = 64;
 

@@ -67,7 +67,7 @@ uint32_t NearCells::place() {
 // The error of an estimate falls with the root of its bits, whatever the length of the vector is.
 // So long vectors need only some of their dimensions. Small codes are quick to compare themselves.
 SketchFormat SketchFormat::of(const GraphShape& shape, vector::codes::Packing packing) {
-    constexpr uint32_t kDimsMin = 32, kTwoBitsMax = 224, kInOneLine = 464, kOneLineMax = 800,
+    constexpr uint32_t kDimsMin = 32, kTwoBitsMax = 224, kInOneLine = 464, kOneLineMax = 640,
                        kInTwoLines = 976;
     SketchFormat out;
     if (shape.has_exact_codes()) return out;

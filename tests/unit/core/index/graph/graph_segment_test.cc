@@ -78,10 +78,10 @@ TEST(GraphSegment, tells_an_earlier_version_from_damage) {
     GraphFiles files;
     const auto section = files.write(build_graph(vectors));
     std::string content = files.content(section);
-    for (uint32_t version = 0; version < 14; ++version) {
+    for (uint32_t version = 0; version < 13; ++version) {
         base::store_le(content.data() + 4, version);
-        const Code other = version >= 4 && version < 12 ? Code::unsupported : Code::corrupt;
-        EXPECT_EQ(use(files, vectors, content, section.location), version == 12 ? Code::ok : other);
+        const Code other = version >= 4 && version < 11 ? Code::unsupported : Code::corrupt;
+        EXPECT_EQ(use(files, vectors, content, section.location), version == 11 ? Code::ok : other);
     }
 }
 

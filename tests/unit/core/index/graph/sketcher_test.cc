@@ -51,7 +51,7 @@ TEST(Sketches, estimate_near_nodes_as_well_as_they_say) {
                                            {100, none},
                                            {224, none},
                                            {225, none},
-                                           {800, none},
+                                           {640, none},
                                            {1100, none},
                                            {100, bits0_5},
                                            {300, bits1_5},
@@ -69,7 +69,7 @@ TEST(Sketches, take_at_most_two_lines_of_the_cache) {
     for (uint32_t dim = 1; dim <= 5000; ++dim) {
         const size_t bytes = SketchFormat::of(graph_shape(dim)).bytes;
         ASSERT_EQ(bytes == 0, dim < 32);
-        ASSERT_LE(bytes, dim <= 800 ? 64u : 128u) << dim;
+        ASSERT_LE(bytes, dim <= 640 ? 64u : 128u) << dim;
     }
     EXPECT_EQ(SketchFormat::of(graph_shape(100, Distance::manhattan)).bytes, 0u);
 }
