@@ -22,8 +22,8 @@ constexpr uint32_t kBlockBytes = 1u << 20;
 // An in-memory segment gets a new block only once it has this many more vectors; until then, these
 // get exact scores.
 constexpr uint32_t kBlockVectorsMin = 128;
-// Searches leave fewer vectors than this to the next write, until so many have scanned them that
-// this has cost about as much as their codes.
+// A search leaves fewer than kVectorsLeftMax vectors for the next write to encode. No write may
+// come, so only kSearchesWaitingMax searches wait for one.
 constexpr uint32_t kVectorsLeftMax = 1024, kSearchesWaitingMax = 32;
 constexpr uint32_t kCentreSample = 32;
 // Shorter vectors have too coarse codes, and are quick to compare.
@@ -70,7 +70,7 @@ class SegmentCodes {
     const CodeBlock* first() const { return first_.load(std::memory_order_acquire); }
     // Quantises the next vectors that have no code yet and adds them as a block. Returns false if
     // there are none, too few for a block or not enough memory, or if another thread is adding a
-    // block.
+    // block. With `may_wait`, it can leave a few vectors to the next write.
     Result<bool> extend(const SegmentView& segment, bool may_wait);
 
   private:

@@ -156,8 +156,8 @@ bool IndexChoice::has_only_partitions() const {
     return has_token_index(settings) || has_outgrown_graphs();
 }
 
-// The memory can hold a hundred thousand short vectors, which every search would scan. optimize()
-// leaves them out: in its file for all vectors, they would make each search of the graph walk that.
+// Without a flush, each search could scan a hundred thousand short vectors. optimize() (0 percent)
+// does not flush: one new vector in its joined file would make searches of the graph walk the file.
 bool IndexChoice::flushes_for_partitions(uint64_t percent) const {
     if (has_only_partitions()) return true;
     return percent != 0 && has_large_graph(sizes, parts) && !is_loading(*this, percent) &&
