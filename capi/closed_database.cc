@@ -5,7 +5,6 @@
 #include "core/base/nomem.h"
 #include "core/engine/database.h"
 #include "storage/crypto/placeholder.h"
-#include "storage/directory/directory_keys.h"
 
 using grape::base::Status;
 using grape::capi::check_directory;
@@ -19,7 +18,7 @@ grape_status grape_change_key(const char* path, const char* key, const char* new
         GRAPE_ASSIGN(const std::string before, read_key(key));
         GRAPE_ASSIGN(const std::string after, read_key(new_key));
         GRAPE_TRY(grape::storage::crypto::check_new_key(after));
-        return grape::storage::directory::change_key(path, before, after);
+        return grape::engine::change_key(path, before, after);
     });
 }
 

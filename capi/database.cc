@@ -15,6 +15,7 @@
 #include "core/base/system/machine.h"
 #include "core/base/system/process.h"
 #include "core/base/utf8.h"
+#include "core/engine/archive/binding.h"
 #include "storage/crypto/placeholder.h"
 
 namespace grape::capi {
@@ -68,7 +69,9 @@ Result<engine::OpenOptions> engine_options(const char* path, const grape_open_op
         if (*given.archive == '\0' || !base::is_utf8(given.archive))
             return Status::make_invalid("archive: must be UTF-8, and not empty");
         // A shared handle may open the database much later.
-        GRAPE_ASSIGN(options.archive, absolute_place(given.archive));
+        GRAPE_ASSIGN(options.archive, given.archive == engine::archive::kOff
+                                          ? std::string(given.archive)
+                                          : absolute_place(given.archive));
     }
     options.has_low_priority = (given.flags & GRAPE_OPEN_LOW_PRIORITY) != 0;
     options.build_threads_max = given.build_threads_max;
@@ -99,7 +102,9 @@ Status join_archive(shared::Session& session, const std::string& wanted) {
         return place.substr(0, place.find_last_not_of('/') + 1);
     };
     if (wanted.empty()) session.inherit_archive(used);
-    if (wanted.empty() || place_of(wanted) == place_of(used)) return {};
+    if (wanted.empty() || place_of(wanted) == place_of(used) ||
+        (used.empty() && wanted == engine::archive::kOff))
+        return {};
     return Status::make_busy("archive: another handle has the database open with ",
                              used.empty() ? "none" : place_of(used));
 }

@@ -86,6 +86,10 @@ class OperationOf final : public shared::Operation {
         if constexpr (requires { call.can_be_left(); }) return call.can_be_left();
         return !may_write();
     }
+    bool can_repeat() const override {
+        if constexpr (requires { call.can_repeat(); }) return call.can_repeat();
+        return true;
+    }
     base::Status run(shared::Runner& runner) override { return call.run(runner); }
     bool has_progress() const override {
         return requires {

@@ -62,6 +62,7 @@ struct CallRest {
     base::Status run(shared::Runner& runner);
     base::Result<bool> compute_vectors();
     bool may_write() const;
+    bool can_repeat() const;
     void arguments(auto& wire) {
         wire.text(method);
         wire.text(path);
@@ -124,6 +125,7 @@ struct RestoreCollection {
     base::Status check() const;
     base::Status run(shared::Runner& runner) const;
     bool may_write() const { return true; }
+    bool can_repeat() const { return false; }
     void arguments(auto& wire) {
         wire.text(source);
         wire.text(key);

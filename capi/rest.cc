@@ -31,6 +31,12 @@ std::string_view CallRest::title() const {
     return writes ? remote::kRestWrite : remote::kRest;
 }
 
+// A second restore would discard the writes since the first.
+bool CallRest::can_repeat() const {
+    const std::optional<rest::Match> match = rest::find_route(method, path);
+    return !match || match->route->operation != "recover_from_snapshot";
+}
+
 Status CallRest::check() const {
     if (method == nullptr) return null_argument("method");
     if (path == nullptr) return null_argument("path");
@@ -69,7 +75,7 @@ Result<bool> CallRest::compute_vectors() {
 }
 
 bool CallRest::may_write() const {
-    bool found = false;
+    bool found = !can_repeat();
     const auto note = [&](const request::Request& request) -> Result<reply::Reply> {
         found |= writes(request);
         return Status::make_cancelled("not run");

@@ -20,10 +20,12 @@ storage_env_sources = files(
   'env/table_survey.cc', 'env/file_numbers.cc', 'env/leveldb_records.cc',
 )
 storage_archive_sources = files(
-  'archive/archived_files.cc', 'archive/expiry.cc', 'archive/fetcher.cc', 'archive/format.cc', 'archive/history.cc',
-  'archive/journal.cc', 'archive/mirror.cc', 'archive/range_cache.cc', 'archive/shipper.cc', 'archive/state.cc',
+  'archive/archived_files.cc', 'archive/audit.cc', 'archive/expiry.cc', 'archive/fetcher.cc', 'archive/file_sender.cc',
+  'archive/format.cc', 'archive/history.cc', 'archive/journal.cc', 'archive/lifetime.cc', 'archive/mirror.cc',
+  'archive/moments.cc', 'archive/ownership.cc', 'archive/range_cache.cc', 'archive/shipper.cc', 'archive/state.cc',
   'archive/table.cc', 'archive/tier.cc', 'archive/verify.cc', 'objects/aws.cc', 'objects/digests.cc',
-  'objects/exchange.cc', 'objects/folder_store.cc', 'objects/http_store.cc', 'objects/xml.cc',
+  'objects/exchange.cc', 'objects/folder_store.cc', 'objects/http_store.cc', 'objects/issuer.cc',
+  'objects/xml.cc',
 )
 # gcc cannot inline xxHash's functions with -Og.
 xxhash_args = get_option('optimization') == 'g' ? ['-DXXH_NO_INLINE_HINTS=1'] : []

@@ -40,6 +40,7 @@ struct Errand {
     int http_status = 0;         // of the last attempt; also that of a route of REST
     uint64_t stopped_ms = 0;     // when `stop` first returned an error
 
+    bool can_repeat() const { return operation == nullptr || operation->can_repeat(); }
     // A write that was sent gets some time to finish, because only its answer tells the outcome.
     Status check_stop(bool was_sent) {
         Status stopped = stop();
@@ -199,7 +200,8 @@ Outcome ServerLink::deliver(Errand& errand) {
     uint64_t end_ms = 0, pause_ms = kFirstPauseMs;
     for (size_t tries = 1, place = current_;; ++tries) {
         Outcome outcome = attempt(url_.addresses[place], errand);
-        if (!outcome.may_repeat || (errand.backup != nullptr && errand.backup->has_files()))
+        if (!outcome.may_repeat || (errand.backup != nullptr && errand.backup->has_files()) ||
+            (errand.is_unanswered && !errand.can_repeat()))
             return outcome;
         current_ = place = (place + 1) % count;
         if (tries == 1) end_ms = now_ms() + errand.retry_ms;
@@ -254,7 +256,8 @@ http_client::Response ServerLink::send(const std::string& address, Errand& erran
         probed_ms = now_ms();
         return is_silent ? Status::make_io("the server does not answer") : Status();
     };
-    return client_.send(request);
+    // libcurl sends a request again if a kept connection closes without a response.
+    return errand.can_repeat() ? client_.send(request) : http_client::Client().send(request);
 }
 
 }  // namespace

@@ -86,6 +86,8 @@ class Operation {
     virtual bool may_write() const = 0;
     // Whether the caller can leave it running, because that has no visible effect.
     virtual bool can_be_left() const = 0;
+    // Whether it may be sent again after an attempt with an unknown outcome.
+    virtual bool can_repeat() const = 0;
     virtual base::Status run(Runner& runner) = 0;
     virtual bool has_progress() const = 0;                   // then it is stopped through report()
     virtual bool report(uint64_t done, uint64_t total) = 0;  // passes the progress to the caller

@@ -58,6 +58,7 @@ bool may_write(const Operation& operation) {
 
 Result<std::unique_ptr<Session>> Session::open(engine::OpenOptions options,
                                                MakeOperation make_operation) {
+    GRAPE_TRY(engine::check_before_creating(options));
     // The packages ask for sharing by default, so only a second handle can be refused.
     const bool is_refused = options.shared && !sockets::has_sockets();
     if (is_refused) options.shared = false;
@@ -151,6 +152,8 @@ Status Session::run_until_answered(Operation& operation, const request::WriteOpt
             base::catch_nomem([&] { return owner->run(operation, options, stop); });
         if (owner->is_unanswered()) is_unanswered = true;
         if (status.code() == Code::closed) {
+            if (is_unanswered && !operation.can_repeat())
+                return Status::make_unknown_outcome("the process that had the database has ended");
             GRAPE_TRY(stop());
             continue;
         }

@@ -2,6 +2,7 @@
 
 #include "core/base/datetime.h"
 #include "core/engine/cluster_archive.h"
+#include "storage/archive/moments.h"
 #include "storage/archive/verify.h"
 
 namespace grape::engine::archive {
@@ -52,7 +53,9 @@ Status describe_database(const Address& given, const std::string& user_key, Json
     GRAPE_TRY(all.status());
     out.key("encrypted").value(head.key_check != 0).key("spans").begin_array();
     for (const stored::Span& each : stored::spans_of(*all)) write_span(out, each);
-    out.end_array();
+    out.end_array().key("closed").value(head.is_closed);
+    if (!all->empty())
+        out.key("until").value(std::string_view(base::time_text(all->back().end_ms())));
     return verified != nullptr ? add_verified(given, head, user_key, *verified) : Status();
 }
 

@@ -8,7 +8,7 @@
 
 #include "core/base/json.h"
 #include "core/engine/archive/address.h"
-#include "storage/archive/history.h"
+#include "storage/archive/moments.h"
 
 namespace grape::engine::archive {
 

@@ -1,9 +1,11 @@
 #include "core/engine/database.h"
 
+#include "core/base/nomem.h"
 #include "core/engine/archive_description.h"
 #include "core/engine/archive_handle.h"
 #include "core/engine/database_impl.h"
 #include "core/engine/shard_merger.h"
+#include "storage/directory/directory_keys.h"
 
 namespace grape::engine {
 
@@ -15,6 +17,34 @@ base::Result<std::string> describe_archive(const std::string& address, const std
                                            bool verifies) {
     if (!archive::kHasArchives) return archive::lacks_archives();
     return archive::describe(address, key, verifies);
+}
+
+base::Status change_key(const std::string& path, const std::string& key,
+                        const std::string& new_key) {
+    GRAPE_TRY(storage::directory::change_key(path, key, new_key));
+    const base::Status sent = base::catch_nomem([&]() -> base::Status {
+        GRAPE_ASSIGN(const auto binding, archive::Binding::read(path));
+        if (binding->kind() != archive::Binding::Kind::own) return binding->refusal();
+        OpenOptions options;
+        options.path = path;
+        options.create_if_missing = options.background = false;
+        options.key = new_key;
+        GRAPE_ASSIGN(const std::unique_ptr<Database> database, Database::open(options));
+        GRAPE_TRY(database->execute({request::Flush{}, {}}).status());
+        return database->close();
+    });
+    if (sent.ok()) return {};
+    return base::Status::make_unknown_outcome(
+        "the database has the new key, but its archive needs the old one until the database is ",
+        "opened with it: ", sent.message());
+}
+
+base::Status check_before_creating(const OpenOptions& options) {
+    const bool creates = !options.archive.empty() && options.create_if_missing &&
+                         !options.path.empty() && !options.path.is_read_only() &&
+                         !names_archive(options.path.text()) &&
+                         !base::exists(options.path / "GRAPE");
+    return creates ? archive::check_for_new_database(options.archive) : base::Status();
 }
 
 Database::Database() = default;

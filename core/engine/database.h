@@ -60,7 +60,8 @@ struct OpenOptions {
     // Callers can outlive the database, so the ids of transactions start at a random number. This
     // also follows from `shared`.
     bool has_remote_callers = false;
-    std::string archive = {};  // the address to which all changes are sent; empty: none
+    // The address to which all changes are sent, or `off`. Empty: as at the last opening.
+    std::string archive = {};
     std::shared_ptr<const archive::Steering> steering = nullptr;  // null except in a cluster
 };
 
@@ -84,6 +85,13 @@ bool is_long_maintenance(const request::Request& request);
 // empty, only lists the damage.
 base::Result<std::string> salvage_database(const std::string& from, const std::string& to,
                                            const std::string& key);
+
+// Encrypts the keys of a closed database with another key, also in its archive.
+base::Status change_key(const std::string& path, const std::string& key,
+                        const std::string& new_key);
+
+// Fails if the opening would create a database and then be refused by its archive.
+base::Status check_before_creating(const OpenOptions& options);
 
 // Whether OpenOptions::path would open an archive.
 bool names_archive(std::string_view path);

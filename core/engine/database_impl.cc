@@ -55,7 +55,7 @@ bool DatabaseImpl::forked() const {
 
 Result<std::unique_ptr<DatabaseImpl>> DatabaseImpl::open(const OpenOptions& options,
                                                          archive::View* view) {
-    if (!options.archive.empty() && options.path.empty())
+    if (!options.archive.empty() && options.archive != archive::kOff && options.path.empty())
         return Status::make_invalid("archive: not allowed for a database in memory");
     std::unique_ptr<DatabaseImpl> impl(new DatabaseImpl(options));
     GRAPE_TRY(impl->open_stores(view));
@@ -129,21 +129,16 @@ Status DatabaseImpl::open_files(const storage::stores::StoreOptions& store) {
     storage::blobs::DiskBlobOptions blobs{services_.directory / "files", store.database_id,
                                           store.keys};
     storage::ScratchMemory::remove_leftovers(blobs.directory);
-    if (options_.archive.empty()) {
-        GRAPE_TRY(archive::Archiver::go_without(services_));
-    } else if (archive::kHasArchives && services_.is_read_only()) {
-        GRAPE_ASSIGN(const auto tier, archive::Archiver::only_read(services_, options_.archive));
-        blobs.far = tier;
-        if (tier != nullptr) fetcher_ = tier->fetcher();
-    } else if (archive::kHasArchives) {
-        GRAPE_ASSIGN(archiver_,
-                     archive::Archiver::open(services_, options_.archive, store.database_id,
-                                             options_.memory_bytes_max, options_.steering));
-        blobs.far = archiver_->tier();
-        fetcher_ = archiver_->fetcher();
-    } else {
-        return archive::lacks_archives();
-    }
+    GRAPE_ASSIGN(archive::Opened opened,
+                 archive::open_for(services_, {.address = options_.archive,
+                                               .database_id = store.database_id,
+                                               .memory_bytes_max = options_.memory_bytes_max,
+                                               .steering = options_.steering,
+                                               .has_background = options_.background}));
+    archiver_ = std::move(opened.archiver);
+    binding_ = std::move(opened.binding);
+    blobs.far = opened.tier;
+    if (opened.tier != nullptr) fetcher_ = opened.tier->fetcher();
     blobs.cache_bytes = static_cast<size_t>(services_.sizes.cache_bytes);
     services_.blobs = storage::blobs::make_disk_blob_store(blobs);
     services_.log = storage::vlog::make_vector_log(
@@ -260,6 +255,8 @@ Status DatabaseImpl::start() {
             });
     }
     background_->set_extra_work([this] {
+        if (archiver_ != nullptr ? !archiver_->admits() : binding_ && !binding_->refusal().ok())
+            return false;
         const bool deleted = !options_.is_replica && expiry_->delete_some();
         return (automatic_fields_ != nullptr && automatic_fields_->create_next()) || deleted;
     });
@@ -487,6 +484,7 @@ Status DatabaseImpl::close() {
     services_.blobs.reset();
     services_.store.reset();
     archiver_.reset();
+    binding_.reset();
     fetcher_.reset();
     services_.keys.reset();
     lock_.reset();

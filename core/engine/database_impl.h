@@ -8,7 +8,7 @@
 
 #include <atomic>
 
-#include "core/engine/archive/archiver.h"
+#include "core/engine/archive/opening.h"
 #include "core/engine/archive/reader.h"
 #include "core/engine/commit/sync_timer.h"
 #include "core/engine/database.h"
@@ -155,6 +155,7 @@ class DatabaseImpl {
     // An in-memory database counts everything it holds towards the memory budget: it cannot flush,
     // so only deletions free memory.
     bool counts_all() const { return options_.memory_bytes_max != 0 && options_.path.empty(); }
+    base::Status check_archived(index::StopToken stop);
     base::Status check_memory(uint64_t bytes) const;
     base::Status load(std::optional<uint32_t> only) const;
     base::Status optimize(const std::string& collection, index::StopToken stop = {});
@@ -172,6 +173,7 @@ class DatabaseImpl {
     std::unique_ptr<storage::directory::DirectoryLock> lock_;  // released last
     snapshot::Services services_;
     std::unique_ptr<archive::Archiver> archiver_;         // null: there is no archive
+    std::unique_ptr<archive::Binding> binding_;           // may be set instead
     std::shared_ptr<storage::archive::Fetcher> fetcher_;  // null: no file is far
     std::unique_ptr<commit::CommitQueue> commit_queue_;
     std::unique_ptr<maintenance::GarbageCollector> garbage_collector_;

@@ -133,13 +133,16 @@ void write_latencies(base::JsonWriter& out, const LatenciesByKind& all) {
 Health::Check Health::check_archive() const {
     constexpr uint64_t kSlackMs = 60'000;
     if (!archive) return {};
+    if (archive->is_unused) return {HealthLevel::warning, archive->failure.message()};
+    if (archive->is_dormant) return {HealthLevel::healthy, "is not contacted before a write"};
     std::string state = cat("lags by ", archive->lag_ms / 1000, " s");
     if (archive->commit != 0)
         state =
             cat(archive->writes ? "has" : "shows", " commit ", archive->commit, ", and ", state);
-    if (!archive->failure.ok()) {
-        return {archive->is_refused ? HealthLevel::critical : HealthLevel::warning,
-                cat(state, ": ", archive->failure.message())};
+    if (!archive->problem().ok()) {
+        const bool is_useless = archive->is_refused || archive->has_lost_newest;
+        return {is_useless ? HealthLevel::critical : HealthLevel::warning,
+                cat(state, ": ", archive->problem().message())};
     }
     const bool is_late = archive->lag_ms > archive->usual_lag_ms + kSlackMs;
     return {is_late ? HealthLevel::warning : HealthLevel::healthy, state};
@@ -179,6 +182,12 @@ Result<Health> DatabaseImpl::health() {
     GRAPE_TRY(check_opener());
     const RunningCalls::Call call(calls_, CallKind::other);
     GRAPE_TRY(call.status());
+    std::optional<archive::Progress> progress;
+    if (archive::kHasArchives && archiver_ != nullptr) progress = archiver_->progress();
+    if (binding_ != nullptr && !binding_->refusal().ok()) {
+        progress.emplace().failure = binding_->refusal();
+        progress->is_unused = true;
+    }
     return Health{state_,
                   check_store(services_, commit_queue_->health(), calls_.recent_damage()),
                   check_background(*background_),
@@ -186,9 +195,7 @@ Result<Health> DatabaseImpl::health() {
                   check_disk(services_, commit_queue_->shortage()),
                   check_search(services_),
                   calls_.latencies(),
-                  archive::kHasArchives && archiver_ != nullptr
-                      ? std::optional(archiver_->progress())
-                      : std::nullopt};
+                  std::move(progress)};
 }
 
 }  // namespace grape::engine

@@ -9,8 +9,9 @@ engine_read_sources = files(
   'read/question_searches.cc', 'read/search_threads.cc', 'read/shard_reader.cc', 'read/stored_vector.cc',
 )
 engine_archive_sources = files(
-  'archive/address.cc', 'archive/archiver.cc', 'archive/reader.cc', 'archive_description.cc', 'cluster_archive.cc',
-  'shard_merger.cc', 'archive_handle.cc', 'run_far.cc',
+  'archive/address.cc', 'archive/archiver.cc', 'archive/binding.cc', 'archive/opening.cc', 'archive/reader.cc',
+  'archive/upkeep.cc', 'archive_description.cc', 'cluster_archive.cc', 'shard_merger.cc', 'archive_handle.cc',
+  'run_far.cc',
 )
 engine_write_sources = files(
   'commit/change_feed.cc', 'commit/change_hash.cc', 'commit/commit_group.cc', 'commit/commit_queue.cc',

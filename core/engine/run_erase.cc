@@ -127,6 +127,7 @@ Status DatabaseImpl::wait_for_readers(index::StopToken stop,
 
 Status DatabaseImpl::erase_deleted(index::StopToken stop) {
     GRAPE_TRY(commit_queue_->health());
+    GRAPE_TRY(check_archived(stop));
     GRAPE_TRY(check_all_intact(*services_.snapshots.current()));
     if (!options_.is_replica) GRAPE_TRY(expiry_->delete_all({}, stop));
     const uint64_t commit = services_.snapshots.current()->commit();

@@ -77,10 +77,17 @@ Status DatabaseImpl::check_memory(uint64_t bytes) const {
                               " of ", max, " bytes are in use (memory_bytes_max)");
 }
 
+// Fails if a change would escape the archive that the database has had.
+Status DatabaseImpl::check_archived(index::StopToken stop) {
+    if (archive::kHasArchives && archiver_ != nullptr) return archiver_->admit(stop);
+    return binding_ != nullptr ? binding_->admit() : Status();
+}
+
 Result<reply::WriteReply> DatabaseImpl::commit(commit::Change& change,
                                                const request::WriteOptions& options,
                                                std::optional<write::WrittenBytes> points) {
     if (services_.is_read_only()) return commit_queue_->health();
+    GRAPE_TRY(check_archived(change.stop));
     const request::Durability durability = options.durability.value_or(options_.durability);
     change.sync = durability == request::Durability::full;
     change.idempotency_key = options.idempotency_key;

@@ -100,6 +100,7 @@ int Transfer::set_options() {
     set(Option::PROTOCOLS, curl::kHttpAndHttps);
     // A proxy could read keys, and would pass the request to its own machine.
     if (is_loopback(url)) set(Option::NOPROXY, "localhost,127.0.0.1,127.0.0.0/8,::1");
+    if (request.bypasses_proxy) set(Option::NOPROXY, "*");
     const std::string_view method = request.method;
     if (method != "GET" && method != "POST") set(Option::CUSTOMREQUEST, request.method);
     if (method == "POST" || method == "PUT") {

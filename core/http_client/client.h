@@ -42,6 +42,7 @@ struct Request {
     // The headers then reach other hosts, so they must not have secrets.
     bool follows_redirects = false;
     bool accepts_compression = false;
+    bool bypasses_proxy = false;
     const TlsFiles* tls = nullptr;
     // Like `sink`, for the status 206.
     std::function<base::Status(std::string_view part)> range_sink = nullptr;

@@ -332,9 +332,11 @@ rest::HttpReply UrlCall::respond_as_rest(const rest::HttpRequest& request,
         return *std::move(wrong);
     rest::Execute execute = executor();
     execute.run = run;
-    // Restoring twice within one call is the same as restoring once, at the later time.
-    if (route.operation == "recover_from_snapshot")
-        return call::run_snapshot_route(services_, *match, request.body, &exchange_->cancelled());
+    // The client does not send a restore again, but a proxy may.
+    if (route.operation == "recover_from_snapshot") {
+        return call::run_snapshot_route(services_, *match, request.body, &exchange_->cancelled(),
+                                        base::cat(envelope_.client, '-', envelope_.call));
+    }
     std::optional<rest::HttpReply> reply;
     // The server's other routes of its own would do their work again if the call were repeated.
     if (route.method == "GET" && !call::is_snapshot_route(*match))

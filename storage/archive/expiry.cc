@@ -7,40 +7,41 @@ namespace grape::storage::archive {
 using base::Result;
 using base::Status;
 
-Result<std::set<std::string>> Expiry::names_in(const Outline& outline) const {
+Status Expiry::add_names(const Outline& outline, std::set<std::string>& names) const {
     const std::shared_ptr<Fetcher>& fetcher = shipper_.fetcher();
     GRAPE_ASSIGN(Period period, read_period(fetcher->store(), *shipper_.head(), outline, stop_));
     period.changes.clear();
-    GRAPE_ASSIGN(const std::unique_ptr<State> state, State::open(fetcher, period, {}, store_key_));
-    GRAPE_ASSIGN(const ObjectsByKey named, state->objects());
-    std::set<std::string> out;
-    for (const TablePlace& table : period.tables) out.insert(table.object.name());
-    for (const auto& [key, objects] : named) {
-        for (const Object& each : objects) out.insert(each.name());
-    }
-    return out;
+    GRAPE_ASSIGN(const std::vector<Object> all,
+                 objects_of(fetcher, period, store_key_of(shipper_.keys())));
+    for (const Object& each : all) names.insert(each.name());
+    return {};
 }
 
-Status Expiry::plan(uint64_t cutoff_ms, const std::vector<Object>& used) {
-    constexpr size_t kDoomedMax = 100'000;
-    GRAPE_TRY(shipper_.claim());
-    const Head head = *shipper_.head();
-    if (head.period.database_id == 0 || has_work()) return {};
-    objects::ObjectStore& store = shipper_.fetcher()->store();
-    // The last period that was made before the cutoff has the moment of the cutoff.
-    std::optional<Outline> oldest;
-    const auto take = [&](const Outline& each) {
-        if (oldest && each.made_ms > cutoff_ms) return false;
-        oldest = each;
-        return true;
-    };
-    if (head.period.outline.made_ms > cutoff_ms) GRAPE_TRY(visit_periods(store, head, take, stop_));
-    take(head.period.outline);
-    const uint64_t sequence = oldest->first_sequence;
-    if (sequence == clean_before_) return {};
-    GRAPE_ASSIGN(const std::set<std::string> kept, names_in(*oldest));
-    if (sequence > head.oldest_sequence) GRAPE_TRY(shipper_.set_oldest(sequence));
+Result<std::vector<Outline>> Expiry::choose_kept() {
+    const Head& head = *shipper_.head();
+    const std::optional<uint64_t> cutoff_ms = shipper_.lifetime().cutoff(head.keep_ms);
+    if (!cutoff_ms || clean_before_ == head.period.outline.first_sequence)
+        return std::vector<Outline>();
+    shipper_.lifetime().forget_before(*cutoff_ms);
+    GRAPE_ASSIGN(std::vector<Outline> all, list_periods(shipper_.fetcher()->store(), head, stop_));
+    // The last period that began up to the cutoff has the moment of the cutoff.
+    const auto young = std::ranges::find_if(
+        all, [&cutoff_ms](const Outline& each) { return each.run_ms > *cutoff_ms; });
+    if (young != all.begin()) all.erase(all.begin(), young - 1);
+    if (!all.empty() && all.front().first_sequence == clean_before_) all.clear();
+    return all;
+}
 
+Status Expiry::plan(const std::vector<Outline>& periods) {
+    constexpr size_t kDoomedMax = 100'000;
+    objects::ObjectStore& store = shipper_.fetcher()->store();
+    const uint64_t sequence = periods.front().first_sequence;
+    if (sequence > shipper_.head()->oldest_sequence) GRAPE_TRY(shipper_.set_oldest(sequence));
+    std::set<std::string> kept;
+    for (const Outline& each : periods) {
+        if (each.first_sequence == sequence || each.begins_anew) GRAPE_TRY(add_names(each, kept));
+    }
+    const std::vector<Object> used = shipper_.far_objects();
     std::vector<std::string> doomed;
     bool is_complete = true;
     const auto take_period = [&](const objects::Listed& listed) {
@@ -61,17 +62,32 @@ Status Expiry::plan(uint64_t cutoff_ms, const std::vector<Object>& used) {
     };
     GRAPE_TRY(store.list(kPeriodFolder, "", take_period, stop_));
     GRAPE_TRY(store.list(kDataFolder, "", take_object, stop_));
-    doomed_ = std::move(doomed);
+    doomed_.assign(doomed.rbegin(), doomed.rend());
     clean_before_ = is_complete ? sequence : 0;
     return {};
 }
 
-Status Expiry::delete_some() {
+Status Expiry::step() {
     constexpr size_t kAtOnce = 32;
+    GRAPE_TRY(shipper_.claim());
+    // The store may have been set back.
+    if (std::exchange(claims_, shipper_.claims()) != shipper_.claims()) {
+        doomed_.clear();
+        clean_before_ = 0;
+    }
+    if (!has_work()) {
+        refusal_ = {};
+        GRAPE_ASSIGN(const std::vector<Outline> kept, choose_kept());
+        if (!kept.empty()) GRAPE_TRY(plan(kept));
+    }
     const size_t count = std::min(kAtOnce, doomed_.size());
-    GRAPE_TRY(shipper_.fetcher()->store().remove(std::span(doomed_).last(count), stop_));
+    Status removed = shipper_.fetcher()->store().remove(std::span(doomed_).last(count), stop_);
     doomed_.resize(doomed_.size() - count);
-    return {};
+    if (!removed.ok()) {
+        refusal_ = removed;
+        clean_before_ = 0;
+    }
+    return has_work() ? removed : refusal_;
 }
 
 }  // namespace grape::storage::archive

@@ -19,7 +19,7 @@ using base::Status;
 namespace {
 
 constexpr std::string_view kHeadMagic = "GRAPEARC", kClusterMagic = "GRAPECLU";
-constexpr uint32_t kHeadVersion = 1;
+constexpr uint32_t kHeadVersion = 2;
 constexpr std::array<std::string_view, 9> kSuffixes = {"",    "vec",  "row",   "fld",    "graph",
                                                        "pay", "vlog", "table", "changes"};
 constexpr uint64_t kRawBytesMax = 256u << 20, kObjectBytesMax = uint64_t{1} << 49;
@@ -63,14 +63,46 @@ Object read_object(ByteReader& in) {
     return out;
 }
 
+uint64_t flags_of(const Outline& outline) {
+    return uint64_t{outline.follows_gap} | uint64_t{outline.begins_anew} << 1 |
+           uint64_t{outline.is_behind} << 2 | uint64_t{outline.follows_behind} << 3;
+}
+
+// Format 1 ends after the flags.
+Outline read_outline(const std::function<uint64_t()>& next) {
+    Outline out{next(), next(), next(), {next(), next()}, {next(), next()}};
+    const uint64_t flags = next();
+    out.follows_gap = (flags & 1) != 0;
+    out.begins_anew = (flags & 2) != 0;
+    out.is_behind = (flags & 4) != 0;
+    out.follows_behind = (flags & 8) != 0;
+    return out;
+}
+
+// The members that format 1 lacks.
+void append_times(std::string& out, const Head& head) {
+    const Lifetime& life = head.lifetime;
+    append_numbers(out, {head.period.outline.run_ms, head.period.outline.until_ms,
+                         uint64_t{head.is_closed}, head.audit_sequence, life.run_ms, life.wall_ms,
+                         life.behind_ms, life.behind_run_ms, life.pauses.size()});
+    for (const Lifetime::Pause& each : life.pauses)
+        append_numbers(out, {each.run_ms, each.length_ms});
+}
+
+void read_times(ByteReader& in, Head& out) {
+    out.period.outline.run_ms = in.varint();
+    out.period.outline.until_ms = in.varint();
+    out.is_closed = in.varint() != 0;
+    out.audit_sequence = in.varint();
+    out.lifetime = {in.varint(), in.varint(), in.varint(), in.varint()};
+    for (uint64_t left = in.varint(); left != 0 && in.ok(); --left)
+        out.lifetime.pauses.push_back({in.varint(), in.varint()});
+    if (out.lifetime.pauses.size() > Lifetime::kPausesMax) in.fail();
+}
+
 Period read_period(ByteReader& in) {
     Period out;
-    out.outline = {in.varint(),
-                   in.varint(),
-                   in.varint(),
-                   {in.varint(), in.varint()},
-                   {in.varint(), in.varint()},
-                   in.varint() != 0};
+    out.outline = read_outline([&in] { return in.varint(); });
     out.database_id = in.varint();
     for (uint64_t left = in.varint(); left != 0 && in.ok(); --left) {
         const TablePlace table{read_object(in), in.varint(), in.varint()};
@@ -127,8 +159,9 @@ Result<std::vector<Object>> decode_objects(std::string_view bytes) {
 std::string Outline::name() const {
     std::string out = cat(kPeriodFolder, hex_of(first_sequence, 16));
     for (const uint64_t number : {last_sequence, made_ms, first.commit, first.wall_ms, last.commit,
-                                  last.wall_ms, uint64_t{follows_gap}})
+                                  last.wall_ms, flags_of(*this)})
         out += cat('-', hex_of(number));
+    if (run_ms != 0 || until_ms != 0) out += cat('-', hex_of(run_ms), '-', hex_of(until_ms));
     return out;
 }
 
@@ -136,7 +169,9 @@ std::optional<Outline> Outline::of_name(std::string_view name) {
     std::string_view rest = name;
     base::take_until('/', rest);
     const auto next = [&rest] { return take_hex('-', rest); };
-    const Outline out{next(), next(), next(), {next(), next()}, {next(), next()}, next() != 0};
+    Outline out = read_outline(next);
+    out.run_ms = next();
+    out.until_ms = next();
     return out.name() == name ? std::optional(out) : std::nullopt;
 }
 
@@ -147,8 +182,8 @@ std::string encode_head(const Head& head) {
     base::append_le(out, kHeadVersion);
     append_numbers(
         out, {outline.first_sequence, outline.last_sequence, outline.made_ms, outline.first.commit,
-              outline.first.wall_ms, outline.last.commit, outline.last.wall_ms,
-              uint64_t{outline.follows_gap}, period.database_id, period.tables.size()});
+              outline.first.wall_ms, outline.last.commit, outline.last.wall_ms, flags_of(outline),
+              period.database_id, period.tables.size()});
     for (const TablePlace& table : period.tables) {
         append_object(out, table.object);
         append_numbers(out, {table.tail_offset, table.index_offset});
@@ -158,9 +193,11 @@ std::string encode_head(const Head& head) {
         append_object(out, change.object);
         append_numbers(out, {change.last.commit, change.last.wall_ms, change.raw_bytes});
     }
-    append_numbers(out, {head.oldest_sequence, head.session, head.batch, uint64_t{head.needs_state},
-                         head.keep_ms, head.key_check, head.sealed_key.size()});
+    append_numbers(
+        out, {head.oldest_sequence, head.session, head.batch, static_cast<uint64_t>(head.next),
+              head.keep_ms, head.key_check, head.sealed_key.size()});
     out += head.sealed_key;
+    append_times(out, head);
     base::append_le(out, base::checksum(out));
     return out;
 }
@@ -189,12 +226,22 @@ Result<Head> decode_head(std::string_view bytes) {
     if (in.bytes(kHeadMagic.size()) != kHeadMagic ||
         base::checksum(body) != base::load_le<uint64_t>(&bytes[body.size()]))
         return Status::make_corrupt("the object is damaged, or does not belong to an archive");
-    if (const auto version = in.le<uint32_t>(); version != kHeadVersion) {
+    const auto version = in.le<uint32_t>();
+    if (version == 0 || version > kHeadVersion) {
         return Status::make_unsupported("unsupported format ", version,
-                                        " (this library reads format ", kHeadVersion, ")");
+                                        " (this library reads up to format ", kHeadVersion, ")");
     }
-    Head out{read_period(in),  in.varint(), in.varint(), in.varint(),
-             in.varint() != 0, in.varint(), in.varint(), std::string(in.bytes(in.varint()))};
+    Head out;
+    out.period = read_period(in);
+    for (uint64_t* const each : {&out.oldest_sequence, &out.session, &out.batch})
+        *each = in.varint();
+    const uint64_t next = in.varint();
+    if (next > static_cast<uint64_t>(Next::other_state_after_gap)) in.fail();
+    out.next = static_cast<Next>(next);
+    out.keep_ms = in.varint();
+    out.key_check = in.varint();
+    out.sealed_key = in.bytes(in.varint());
+    if (version >= 2) read_times(in, out);
     if (!in.done()) return Status::make_corrupt("the object is malformed");
     return out;
 }
@@ -288,6 +335,17 @@ Result<std::vector<Batch>> decode_batches(std::string_view bytes) {
         out.push_back({{in.varint(), in.varint()}, in.bytes(in.varint())});
     if (!in.ok()) return Status::make_corrupt("archive: malformed batches");
     return out;
+}
+
+Status visit_change(const Object& object, std::string_view stored, const crypto::Key* store_key,
+                    const std::function<Status(const Entry&)>& visit) {
+    GRAPE_ASSIGN(const BlockCodec codec, BlockCodec::of(object, store_key));
+    GRAPE_ASSIGN(const std::string raw, codec.decode(stored, 0));
+    GRAPE_ASSIGN(const std::vector<Batch> batches, decode_batches(raw));
+    std::vector<Entry> entries;
+    for (const Batch& batch : batches) GRAPE_TRY(decode_entries(batch.entries, entries));
+    for (const Entry& entry : entries) GRAPE_TRY(visit(entry));
+    return {};
 }
 
 }  // namespace grape::storage::archive

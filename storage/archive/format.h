@@ -7,6 +7,7 @@
 // Thread-safe: pure functions and plain values.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -15,6 +16,7 @@
 #include <vector>
 
 #include "core/base/result.h"
+#include "storage/archive/lifetime.h"
 #include "storage/blob.h"
 #include "storage/crypto/key.h"
 
@@ -52,12 +54,24 @@ struct Moment {
     uint64_t commit = 0, wall_ms = 0;
 };
 
-// What the name of a finished period tells.
+// What the name of a finished period tells. Its times are those of one setting of the writer's
+// clock: if the clock jumps, or the database was closed for a while, a new period begins.
 struct Outline {
-    uint64_t first_sequence = 0, last_sequence = 0, made_ms = 0;
+    uint64_t first_sequence = 0, last_sequence = 0;
+    uint64_t made_ms = 0;  // when it began anew, or else when the period before ended
     Moment first, last;
-    bool follows_gap = false;  // commits before `first` never reached the archive
+    bool follows_gap = false;  // commits before `first` may never have reached the archive
+    bool begins_anew = false;  // its first state was not made from the period before
+    // Whether the clock had last jumped back, in this period and in the one before.
+    bool is_behind = false, follows_behind = false;
+    uint64_t run_ms = 0;    // Lifetime::run_ms when it began
+    uint64_t until_ms = 0;  // no commit followed `last` up to this time; 0: not known
 
+    uint64_t end_ms() const { return std::max(last.wall_ms, until_ms); }
+    // Whether nothing is missing between `before` and this period.
+    bool continues(const Outline& before) const {
+        return !follows_gap && first_sequence == before.last_sequence + 1;
+    }
     std::string name() const;
     static std::optional<Outline> of_name(std::string_view name);
 };
@@ -81,15 +95,27 @@ struct Period {
     std::vector<Change> changes;     // the oldest first
 };
 
+// What follows the period of a head. Stored; values are fixed.
+enum class Next : uint8_t {
+    batch = 0,
+    state = 1,  // the next batch is lost, so a new period must have all keys
+    // The same, for a database that has taken the archive over.
+    other_state = 2,
+    other_state_after_gap = 3,  // the old writer may have had further commits
+};
+
 struct Head {
     Period period;
     uint64_t oldest_sequence = 0;  // periods before it have expired
     // The opening of the database that writes, and the last batch that the archive has from it.
     uint64_t session = 0, batch = 0;
-    bool needs_state = false;  // the next batch is lost, so a new period must have all keys
-    uint64_t keep_ms = 0;      // for a writer that names no time
-    uint64_t key_check = 0;    // 0: not encrypted
-    std::string sealed_key;    // the key of the store, under the master key
+    Next next = Next::batch;
+    uint64_t keep_ms = 0;         // for a writer that names no time
+    uint64_t key_check = 0;       // 0: not encrypted
+    std::string sealed_key;       // the key of the store, under the master key
+    bool is_closed = false;       // the writer has sent all its commits, and makes no more
+    uint64_t audit_sequence = 0;  // the periods from here on are checked next
+    Lifetime lifetime;
 };
 
 // A finished period is stored as a head without its other members.
@@ -127,5 +153,9 @@ struct Batch {
 };
 void append_batch(std::string& out, const Batch& batch);
 base::Result<std::vector<Batch>> decode_batches(std::string_view bytes);
+// Visits the entries of all batches in the bytes of an object of the kind `changes`.
+base::Status visit_change(const Object& object, std::string_view stored,
+                          const crypto::Key* store_key,
+                          const std::function<base::Status(const Entry&)>& visit);
 
 }  // namespace grape::storage::archive

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/base/checksum.h"
-#include "core/base/datetime.h"
 #include "storage/key_format.h"
 
 namespace grape::storage::archive {
@@ -16,41 +15,11 @@ using objects::Stop;
 
 namespace {
 
-std::string text_of(const Moment& moment) {
-    return cat("commit ", moment.commit, " at ", base::time_text(moment.wall_ms));
-}
-
 Result<StoredHead> read_stored(ObjectStore& store, const std::string& name, const Stop& stop) {
     GRAPE_ASSIGN(objects::Versioned stored, store.get(name, stop));
     Result<Head> head = decode_head(stored.bytes);
     if (!head.ok()) return head.status().with_context(cat(store.address(), '/', name));
     return StoredHead{std::move(head).value(), std::move(stored.version)};
-}
-
-// After a restored database has taken the archive over, a commit can occur twice. The later one
-// counts.
-Result<Outline> choose_period(const std::vector<Outline>& all, const Wish& wish,
-                              const std::string& address) {
-    const auto has_it = [&wish](const Outline& each) {
-        return wish.allows(each.first) && wish.commit.value_or(0) <= each.last.commit;
-    };
-    auto found = std::find_if(all.rbegin(), all.rend(), has_it);
-    const bool is_inside = found != all.rend();
-    if (!is_inside) {
-        found = std::find_if(all.rbegin(), all.rend(),
-                             [&wish](const Outline& each) { return wish.allows(each.first); });
-    }
-    if (found == all.rend())
-        return Status::make_not_found(address, ": the oldest moment is ", text_of(all[0].first));
-    if (found == all.rbegin()) {
-        if (is_inside) return *found;
-        return Status::make_not_found(address, ": the newest moment is ", text_of(found->last));
-    }
-    const Outline& next = *found.base();
-    const bool is_whole = !next.follows_gap && next.first_sequence == found->last_sequence + 1;
-    if (is_inside && (is_whole || wish.wall_ms.value_or(0) <= found->last.wall_ms)) return *found;
-    return Status::make_not_found(address, ": has no moment between ", text_of(found->last),
-                                  " and ", text_of(next.first), "; choose one of these two");
 }
 
 }  // namespace
@@ -104,38 +73,26 @@ Result<Period> read_period(ObjectStore& store, const Head& head, const Outline& 
     return Status::make_corrupt(store.address(), '/', outline.name(), ": has another period");
 }
 
-std::vector<Span> spans_of(const std::vector<Outline>& periods) {
-    const auto continues = [](const Outline& before, const Outline& next) {
-        return !next.follows_gap && next.first_sequence == before.last_sequence + 1 &&
-               next.first.commit - before.last.commit <= 1;
+Result<std::vector<Object>> objects_of(const std::shared_ptr<Fetcher>& fetcher,
+                                       const Period& period, const crypto::Key* store_key) {
+    std::vector<Object> out;
+    for (const Change& each : period.changes) out.push_back(each.object);
+    GRAPE_ASSIGN(const std::vector<std::string> changes, fetcher->read_whole(out));
+    const auto take = [&out](const Entry& entry) -> Status {
+        if (!entry.value || !entry.key.starts_with(kObjectsTree)) return {};
+        GRAPE_ASSIGN(const std::vector<Object> named, decode_objects(*entry.value));
+        out.insert(out.end(), named.begin(), named.end());
+        return {};
     };
-    std::vector<Span> out;
-    for (size_t i = 0; i < periods.size(); ++i) {
-        if (i == 0 || !continues(periods[i - 1], periods[i])) out.push_back({periods[i].first, {}});
-        out.back().last = periods[i].last;
-    }
+    for (size_t i = 0; i < changes.size(); ++i)
+        GRAPE_TRY(visit_change(period.changes[i].object, changes[i], store_key, take));
+    for (const TablePlace& each : period.tables) out.push_back(each.object);
+    GRAPE_ASSIGN(const std::unique_ptr<State> first,
+                 State::open(fetcher, {{}, 0, period.tables, {}}, {}, store_key));
+    GRAPE_TRY(scan(*first, kObjectsTree, [&take](std::string_view key, std::string_view value) {
+        return take({key, value});
+    }));
     return out;
-}
-
-Result<Found> find_state(const std::shared_ptr<Fetcher>& fetcher, const Head& head,
-                         const Wish& wish, const crypto::Key* store_key, const Stop& stop) {
-    ObjectStore& store = fetcher->store();
-    if (head.period.database_id == 0) {
-        return Status::make_not_found(store.address(), ": the first copy is not complete yet")
-            .with_detail(base::Detail::database);
-    }
-    Found out{head.period, nullptr};
-    const Outline& newest = head.period.outline;
-    if (!wish.allows(newest.first) || wish.commit.value_or(0) > newest.last.commit) {
-        GRAPE_ASSIGN(const std::vector<Outline> all, list_periods(store, head, stop));
-        GRAPE_ASSIGN(const Outline chosen, choose_period(all, wish, store.address()));
-        GRAPE_ASSIGN(out.period, read_period(store, head, chosen, stop));
-    }
-    GRAPE_ASSIGN(out.state, State::open(fetcher, out.period, wish, store_key));
-    if (!wish.commit || *wish.commit == out.state->moment().commit) return out;
-    return Status::make_not_found(store.address(), ": commit ", *wish.commit,
-                                  " was written together with later ones; the moment before is ",
-                                  text_of(out.state->moment()));
 }
 
 Result<std::shared_ptr<crypto::Keyring>> unseal(const Head& head, const std::string& address,

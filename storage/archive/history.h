@@ -1,4 +1,4 @@
-// Reads the head and the periods of an archive, and finds a moment in them.
+// Reads the head and the periods of an archive, and the keys in them.
 // Thread-safe: no shared state.
 #pragma once
 
@@ -30,21 +30,10 @@ base::Result<std::vector<Outline>> list_periods(objects::ObjectStore& store, con
 base::Result<Period> read_period(objects::ObjectStore& store, const Head& head,
                                  const Outline& outline, const objects::Stop& stop);
 
-// A time in which every moment can be restored.
-struct Span {
-    Moment first, last;
-};
-// Joins the periods that follow each other without a gap.
-std::vector<Span> spans_of(const std::vector<Outline>& periods);
-
-struct Found {
-    Period period;
-    std::unique_ptr<State> state;
-};
-// Returns Code::not_found, with the nearest moments, if the archive lacks the wanted one.
-base::Result<Found> find_state(const std::shared_ptr<Fetcher>& fetcher, const Head& head,
-                               const Wish& wish, const crypto::Key* store_key,
-                               const objects::Stop& stop);
+// Returns all objects that the moments of a period need. Reads its changes, and the tails of its
+// tables.
+base::Result<std::vector<Object>> objects_of(const std::shared_ptr<Fetcher>& fetcher,
+                                             const Period& period, const crypto::Key* store_key);
 
 // Returns the key of the store in a keyring without a file, or null if nothing is encrypted.
 base::Result<std::shared_ptr<crypto::Keyring>> unseal(const Head& head, const std::string& address,

@@ -66,12 +66,6 @@ Result<std::shared_ptr<Journal>> Journal::attach(std::unique_ptr<Store>& store,
                        return Status::make_corrupt("store: malformed session");
                    }));
     if (options.session == 0 && sessions.empty()) return std::shared_ptr<Journal>();
-    if (options.session != 0) {
-        WriteBatch batch;
-        batch.frees_files = true;  // a full disk must not prevent opening
-        put_number(batch, options.session, last);
-        GRAPE_TRY(store->write(batch, Sync::yes));
-    }
     const auto journal = std::make_shared<Journal>(*store, options);
     journal->sessions_ = std::move(sessions);
     {
@@ -131,7 +125,9 @@ Status Journal::write(const WriteBatch& batch, Sync sync) {
         put_number(numbered, options_.session, last_number_ + 1);
         if (item == nullptr) return {};
         item->number = last_number_ + 1;
-        item->moment.wall_ms = options_.wall_ms();
+        item->written = Reading::of(*options_.clock);
+        item->moment.wall_ms =
+            std::min(item->written.wall_ms, options_.commit_ms ? options_.commit_ms() : UINT64_MAX);
         item->is_synced = sync == Sync::yes;
         added.emplace_back(item, base::Clock::system().monotonic_us());
         for (const FileUse& use : item->files) {
@@ -163,10 +159,18 @@ bool Journal::keep(Items& added) {
     return is_news || is_dropped_ || bytes_ >= options_.bytes_max / 16;
 }
 
-void Journal::take_back_session() {
+Status Journal::store_session() {
+    const MutexLock writing(write_mutex_);
     WriteBatch batch;
-    batch.remove(session_key(options_.session));
-    static_cast<void>(inner_.write(batch, Sync::yes));
+    batch.frees_files = true;  // a full disk must not prevent opening
+    put_number(batch, options_.session, backlog().last_number);
+    return inner_.write(batch, Sync::yes);
+}
+
+Journal::Mark Journal::mark() {
+    const MutexLock writing(write_mutex_);
+    const MutexLock lock(mutex_);
+    return {last_number_, Reading::of(*options_.clock)};
 }
 
 // A few stay, for an archive that was out of reach, such as one on a disk that was not mounted.
@@ -189,7 +193,7 @@ Journal::Copy Journal::begin_copy() {
     is_dropped_ = false;
     pins_all_ = true;
     copied_number_ = last_number_;
-    return {std::move(all), last_number_};
+    return {std::move(all), {last_number_, Reading::of(*options_.clock)}};
 }
 
 void Journal::pin_copy(std::vector<uint64_t> files) {
@@ -205,7 +209,10 @@ bool Journal::has_written(uint64_t session, uint64_t number) const {
 }
 
 bool Journal::was_archived() const {
-    return !sessions_.empty();
+    const auto without = sessions_.find(0);
+    const uint64_t number = without == sessions_.end() ? 0 : without->second;
+    return std::ranges::any_of(
+        sessions_, [number](const auto& each) { return each.first != 0 && each.second >= number; });
 }
 
 std::optional<std::vector<Journal::ItemPtr>> Journal::after(uint64_t number,

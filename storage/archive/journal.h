@@ -28,11 +28,27 @@ struct JournalOptions {
     uint64_t session = 0;  // 0: there is no archive, so batches are only numbered
     uint64_t bytes_max = 128u << 20;
     uint64_t kept_file_bytes_max = 1u << 30;  // of pinned files that the database no longer needs
-    // Returns the time of the moment that a write ends.
-    std::function<uint64_t()> wall_ms = [] { return base::Clock::system().wall_ms(); };
+    const base::Clock* clock = &base::Clock::system();
+    // Returns the time of the moment that a write ends, unless the clock is earlier. May be empty.
+    std::function<uint64_t()> commit_ms = nullptr;
     // Is called after a write that is the first to wait, names a file, or is large.
     std::function<void()> on_write = nullptr;
     std::shared_ptr<const crypto::Keyring> keys = nullptr;
+};
+
+// One look at both clocks.
+struct Reading {
+    uint64_t wall_ms = 0, monotonic_ms = 0;
+
+    static Reading of(const base::Clock& clock) {
+        return {clock.wall_ms(), clock.monotonic_us() / 1000};
+    }
+    // Whether the wall clock has jumped by more than this since `earlier`.
+    static constexpr uint64_t kJumpMs = 1000;
+    bool has_jumped_since(const Reading& earlier) const {
+        const uint64_t shown = wall_ms + earlier.monotonic_ms, due = earlier.wall_ms + monotonic_ms;
+        return shown > due + kJumpMs || due > shown + kJumpMs;
+    }
 };
 
 // A file that a batch names or gives up.
@@ -48,14 +64,20 @@ class Journal {
     struct Item {
         uint64_t number = 0;
         Moment moment;  // commit 0: it ends no commit
+        Reading written;
         bool is_synced = false;
         WriteBatch batch;
         std::vector<FileUse> files;
     };
     using ItemPtr = std::shared_ptr<const Item>;
+    // The store had no batch after this one at that time.
+    struct Mark {
+        uint64_t number = 0;
+        Reading time;
+    };
     struct Copy {
         std::unique_ptr<Iterator> all;
-        uint64_t number = 0;  // of the last batch in it
+        Mark mark;
     };
     struct Backlog {
         uint64_t last_number = 0, bytes = 0;
@@ -72,16 +94,18 @@ class Journal {
     // The functions up to begin_copy() need the store.
     base::Status write(const WriteBatch& batch, Sync sync) GRAPE_EXCLUDES(write_mutex_);
     Store& store() const { return inner_; }
+    // Makes the session durable. Call it before a head names the session.
+    base::Status store_session() GRAPE_EXCLUDES(write_mutex_);
     base::Status forget_old_sessions();
-    // For a session that no archive knows of. No write may follow.
-    void take_back_session();
     // Returns the whole store, and continues from there. Pins all files until pin_copy().
     Copy begin_copy() GRAPE_EXCLUDES(write_mutex_);
     void pin_copy(std::vector<uint64_t> files);  // an empty list ends the copy
 
+    Mark mark() GRAPE_EXCLUDES(write_mutex_);
     uint64_t session() const { return options_.session; }
     // Whether this store has written that batch.
     bool has_written(uint64_t session, uint64_t number) const;
+    // Whether the last batch before this opening was written with an archive.
     bool was_archived() const;
     // Returns the batches after `number`, about `bytes_max` of them, or nothing if one was dropped.
     std::optional<std::vector<ItemPtr>> after(uint64_t number, uint64_t bytes_max) const;

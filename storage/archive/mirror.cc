@@ -4,6 +4,7 @@
 
 #include "core/base/checksum.h"
 #include "storage/archive/archived_files.h"
+#include "storage/archive/moments.h"
 #include "storage/objects/folder_store.h"
 
 namespace grape::storage::archive {

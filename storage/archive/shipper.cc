@@ -2,10 +2,9 @@
 
 #include <algorithm>
 
-#include "core/base/checksum.h"
 #include "core/base/nomem.h"
 #include "core/base/random.h"
-#include "storage/blobs/blob_disk.h"
+#include "storage/archive/ownership.h"
 #include "storage/key_format.h"
 #include "storage/record_codec.h"
 
@@ -17,17 +16,16 @@ using base::Status;
 
 namespace {
 
-Result<base::File> open_local(const base::Path& path) {
-    Result<base::File> file = base::File::open(path, base::File::Mode::read, nullptr);
-    if (file.status().code() != base::Code::not_found) return file;
-    return Status::make_corrupt(path, ": the file is missing");
-}
-
 Status scan_from(Iterator& all, const std::string& prefix,
                  const std::function<Status(const Entry&)>& visit) {
     for (all.seek(prefix); all.valid() && all.key().starts_with(prefix); all.next())
         GRAPE_TRY(visit({all.key(), all.value()}));
     return all.status();
+}
+
+// Returns the time of a moment that follows `end_ms`. A small step back of the clock is smoothed.
+uint64_t time_after(uint64_t end_ms, uint64_t wall_ms) {
+    return wall_ms + Reading::kJumpMs < end_ms ? wall_ms : std::max(wall_ms, end_ms);
 }
 
 }  // namespace
@@ -38,160 +36,151 @@ Shipper::Shipper(std::shared_ptr<objects::ObjectStore> store, std::shared_ptr<Jo
       journal_(std::move(journal)),
       options_(std::move(options)),
       stop_(std::move(stop)),
-      fetcher_(std::make_shared<Fetcher>(store_, nullptr, stop_)) {}
+      fetcher_(std::make_shared<Fetcher>(store_, nullptr, stop_)),
+      files_(fetcher_, options_.files, stop_) {}
+
+std::vector<Object> Shipper::far_objects() const {
+    return options_.far_objects ? options_.far_objects() : std::vector<Object>();
+}
 
 Status Shipper::check_owner(const Head& head, uint64_t key_check) const {
     if (journal_->has_written(head.session, head.batch)) return {};
-    if (!options_.takes_over) {
-        return Status::make_exists(
-            store_->address(),
-            ": another database writes this archive, or a later state of this one; choose another "
-            "address, or restore from it with --take-over");
-    }
+    if (!options_.takes_over) return has_other_writer(*store_);
     if (head.key_check == key_check) return {};
     return Status::make_exists(store_->address(), ": only a database that was restored from it, ",
                                "without a new key, can take an encrypted archive over");
 }
 
-Status Shipper::check_is_empty() const {
-    if (options_.far_objects && !options_.far_objects().empty()) {
+// Returns a head without a version if the store has none.
+Result<StoredHead> Shipper::find_head(uint64_t key_check) const {
+    Result<StoredHead> found = read_head(*store_, stop_);
+    if (found.ok()) GRAPE_TRY(check_owner(found->head, key_check));
+    if (found.status().code() != base::Code::not_found) return found;
+    if (claims_ != 0 && options_.is_replica) {
+        return Status::make_io(found.status().message(), " any more")
+            .with_detail(base::Detail::database);
+    }
+    if (claims_ != 0 || options_.has_worked) {
+        // The disk of a folder may not be mounted, and variables may lead to another store.
+        const bool may_be_empty =
+            options_.takes_over || (store_->is_remote() && (claims_ != 0 || options_.is_named));
+        GRAPE_ASSIGN(Head head, rebuild_head(*store_, options_.database_id, may_be_empty, stop_));
+        return StoredHead{std::move(head), ""};
+    }
+    if (!far_objects().empty()) {
         return Status::make_not_found(store_->address(), ": there is no archive, but files of the ",
                                       "database are only in its archive");
     }
-    bool has_objects = false;
-    const auto see = [&has_objects](const objects::Listed& listed) {
-        has_objects = Object::of_name(listed.name).has_value();
-        return !has_objects;
-    };
-    GRAPE_TRY(store_->list(kDataFolder, "", see, stop_));
-    if (!has_objects) return {};
-    return Status::make_corrupt(store_->address(), '/', kHeadName,
-                                ": the object is missing; empty the archive, or use another one");
+    GRAPE_TRY(check_is_empty(*store_, stop_));
+    StoredHead empty;
+    empty.head.next = Next::other_state;
+    return empty;
 }
 
-// The files may have left the disk for another archive, or have expired under another writer. A new
-// state would name them, and at last replace all intact moments.
+// The files may have left the disk for another archive, or have expired under another writer, or
+// the store was set back. A new state would name them, and at last replace all intact moments.
 Status Shipper::check_far_objects() const {
-    for (const Object& each :
-         options_.far_objects ? options_.far_objects() : std::vector<Object>()) {
-        const auto named = blobs_.find(each.tag);
-        if (named != blobs_.end() && named->second.sequence == each.sequence) continue;
-        const Result<std::string> end = read_end(each);
-        if (end.status().code() != base::Code::corrupt) {
-            GRAPE_TRY(end.status());
-            continue;
-        }
-        return Status::make_not_found(
-            store_->address(), ": lacks ", each.name(), ", which has left ",
-            "the disk; name the archive that has it, or restore from this one");
-    }
-    return {};
-}
-
-// The footer of a blob has its checksum.
-Result<std::string> Shipper::read_end(const Object& blob) const {
-    std::string end(
-        static_cast<size_t>(std::min<uint64_t>(blob.size_bytes, blobs::kBlobFooterBytes)), '\0');
-    GRAPE_TRY(fetcher_->read({blob, blob.size_bytes - end.size(), base::as_mutable_bytes(end)}));
-    return end;
-}
-
-Status Shipper::make_sure_of(const Object& blob) {
-    const Result<std::string> far = read_end(blob);
-    if (far.status().code() != base::Code::corrupt) GRAPE_TRY(far.status());
-    if (far.ok()) {
-        GRAPE_ASSIGN(
-            const base::File file,
-            open_local(options_.files /
-                       blobs::blob_file_name(blob.file_number, static_cast<BlobKind>(blob.kind))));
-        std::string own(far->size(), '\0');
-        GRAPE_TRY(file.read_at(blob.size_bytes - own.size(), base::as_mutable_bytes(own)));
-        if (own == *far) return {};
-    }
-    blobs_.erase(blob.tag);
-    return send_blob(blob);
+    std::vector<Object> unnamed = far_objects();
+    std::erase_if(unnamed, [this](const Object& each) {
+        const Object* const named = files_.find(each);
+        return named != nullptr && named->sequence == each.sequence;
+    });
+    GRAPE_ASSIGN(const std::vector<Object> lost, find_lost(*fetcher_, unnamed));
+    if (lost.empty()) return {};
+    return Status::make_not_found(store_->address(), ": lacks ", lost.front().name(),
+                                  ", which has left the disk; name the archive that has it, or ",
+                                  "restore from this one");
 }
 
 // A store that ignores conditions would let two writers destroy the archive. The head would not
-// change in it.
+// change in it. And one that refuses the right condition would never get a commit.
 Status Shipper::check_conditions() {
     const Result<std::string> written = store_->replace(
         kHeadName, encode_head(stored_->head), "\"00000000000000000000000000000000\"", stop_);
-    if (written.status().code() == base::Code::conflict) return {};
-    GRAPE_TRY(written.status());
-    return Status::make_unsupported(store_->address(),
-                                    ": the store lacks conditional writes (If-Match)");
+    if (written.status().code() != base::Code::conflict) {
+        GRAPE_TRY(written.status());
+        return Status::make_unsupported(store_->address(),
+                                        ": the store lacks conditional writes (If-Match)");
+    }
+    return options_.has_worked ? Status() : replace_head(stored_->head);
 }
 
 // A damaged state is replaced by a new one.
 Status Shipper::load_objects(const Head& head) {
     objects_.clear();
-    blobs_.clear();
-    if (head.period.database_id == options_.database_id) {
-        GRAPE_ASSIGN(const std::unique_ptr<State> state,
-                     State::open(fetcher_, head.period, {}, store_key_of(options_.keys)));
-        GRAPE_ASSIGN(objects_, state->objects());
-    }
-    for (const auto& [key, objects] : objects_) {
-        for (const Object& each : objects) {
-            if (each.is_blob()) blobs_[each.tag] = each;
-        }
-    }
+    files_.know_only({});
+    if (head.period.database_id != options_.database_id) return {};
+    GRAPE_ASSIGN(const std::unique_ptr<State> state,
+                 State::open(fetcher_, head.period, {}, store_key_of(options_.keys)));
+    GRAPE_ASSIGN(objects_, state->objects());
+    files_.know_only(objects_);
     return {};
 }
 
 Status Shipper::claim() {
     if (stored_) return {};
     GRAPE_ASSIGN(const uint64_t key_check, key_check_of(options_.keys.get()));
-    Result<StoredHead> found = read_head(*store_, stop_);
-    const bool is_new = found.status().code() == base::Code::not_found;
-    if (is_new && has_claimed_) {
-        return Status::make_io(found.status().message(), " any more")
-            .with_detail(base::Detail::database);
-    }
-    if (is_new) {
-        GRAPE_TRY(check_is_empty());
-        found = StoredHead();
-    }
-    GRAPE_TRY(found.status());
-    if (!is_new) GRAPE_TRY(check_owner(found->head, key_check));
-    Head next = found->head;
+    GRAPE_ASSIGN(StoredHead found, find_head(key_check));
+    Head next = found.head;
     const Status loaded = load_objects(next);
     if (loaded.code() != base::Code::corrupt) GRAPE_TRY(loaded);
-    if (!has_claimed_) GRAPE_TRY(check_far_objects());
-    if (is_new || !loaded.ok() || !journal_->has_written(next.session, next.batch)) {
-        next.needs_state = true;
-        next.batch = 0;
-    }
+    GRAPE_TRY(check_far_objects());
+    Outline& outline = next.period.outline;
+    if (!loaded.ok()) next.audit_sequence = outline.first_sequence;
+    if (!journal_->has_written(next.session, next.batch) && next.next < Next::other_state)
+        next.next = next.is_closed ? Next::other_state : Next::other_state_after_gap;
+    if (!loaded.ok()) next.next = std::max(next.next, Next::state);
+    if (next.next != Next::batch) next.batch = 0;
     next.session = journal_->session();
+    next.is_closed = false;
     next.key_check = key_check;
     if (options_.keep_ms != 0) next.keep_ms = options_.keep_ms;
     if (next.keep_ms == 0) next.keep_ms = kKeepMs;
     if (options_.keys != nullptr) {
         GRAPE_ASSIGN(next.sealed_key, options_.keys->seal());
     }
+    const Reading now = Reading::of(*options_.clock);
+    period_time_ = {outline.end_ms(), now.monotonic_ms};
+    if (next.lifetime.wall_ms == 0) {  // a head of format 1 does not tell
+        outline.begins_anew = true;
+        next.lifetime.wall_ms = now.wall_ms;
+    }
+    if (claims_ == 0) {
+        claimed_ms_ = now.wall_ms;
+        lifetime_ = next.lifetime;
+        lifetime_monotonic_ms_ = now.monotonic_ms;
+        GRAPE_TRY(journal_->store_session());
+    }
     // This also makes a write of the head fail that is still on its way.
-    stored_ = *std::move(found);
-    may_have_claimed_ = true;
+    stored_ = std::move(found);
     GRAPE_TRY(replace_head(std::move(next)));
     options_.takes_over = false;
-    if (has_claimed_) return {};
-    if (Status checked = check_conditions(); !checked.ok()) {
-        stored_.reset();
-        return checked;
+    if (claims_ == 0) {
+        if (Status checked = check_conditions(); !checked.ok()) {
+            stored_.reset();
+            return checked;
+        }
+        static_cast<void>(journal_->forget_old_sessions());
     }
-    has_claimed_ = true;
-    static_cast<void>(journal_->forget_old_sessions());
+    ++claims_;
     return {};
+}
+
+Lifetime& Shipper::lifetime() {
+    const Reading now = Reading::of(*options_.clock);
+    lifetime_.advance(now.monotonic_ms - lifetime_monotonic_ms_, now.wall_ms);
+    lifetime_monotonic_ms_ = now.monotonic_ms;
+    return lifetime_;
 }
 
 Status Shipper::replace_head(Head next) {
     next.period.outline.last_sequence = next_sequence();
+    next.lifetime = lifetime();
     const std::string old_version = std::exchange(stored_, std::nullopt)->version;
     GRAPE_ASSIGN(std::string version,
                  store_->replace(kHeadName, encode_head(next), old_version, stop_));
     stored_ = {std::move(next), std::move(version)};
-    if (!stored_->head.needs_state) journal_->release(stored_->head.batch);
+    if (stored_->head.next == Next::batch) journal_->release(stored_->head.batch);
     return {};
 }
 
@@ -200,52 +189,44 @@ Result<Object> Shipper::new_object(Kind kind) const {
     return Object{next_sequence(), tag, kind};
 }
 
-Object Shipper::object_for(const Object& file) const {
-    const auto known = blobs_.find(file.tag);
-    Object out = file;
-    out.sequence = known != blobs_.end() ? known->second.sequence : next_sequence();
-    return out;
+bool Shipper::fits_period(const Reading& time) const {
+    return !time.has_jumped_since(period_time_) &&
+           time.wall_ms + Reading::kJumpMs >= stored_->head.period.outline.end_ms();
 }
 
-Status Shipper::send_blob(const Object& object) {
-    constexpr uint64_t kPieceBytes = 1u << 20;
-    if (blobs_.contains(object.tag)) return {};
-    const auto kind = static_cast<BlobKind>(object.kind);
-    GRAPE_ASSIGN(const base::File file,
-                 open_local(options_.files / blobs::blob_file_name(object.file_number, kind)));
-    const std::unique_ptr<objects::Upload> upload = store_->upload(object.name(), stop_);
-    std::string piece;
-    for (uint64_t at = 0; at < object.size_bytes; at += piece.size()) {
-        piece.resize(static_cast<size_t>(std::min(kPieceBytes, object.size_bytes - at)));
-        GRAPE_TRY(file.read_at(at, base::as_mutable_bytes(piece)));
-        GRAPE_TRY(upload->append(piece));
-        sent_bytes_ += piece.size();
+Status Shipper::follow_clock(const Reading& time, uint64_t wall_ms) {
+    Period& own = stored_->head.period;
+    wall_ms = time_after(own.outline.end_ms(), wall_ms);
+    if (own.outline.begins_anew || own.outline.first.commit != own.outline.last.commit ||
+        wall_ms < own.outline.end_ms()) {
+        GRAPE_ASSIGN(Period period, merge_changes(false));
+        period.outline.first.wall_ms = wall_ms;
+        GRAPE_TRY(begin_period(std::move(period), stored_->head));
+    } else {
+        // It has no commit of its own, so its times only become part of the pause.
+        own.outline.first.wall_ms = own.outline.last.wall_ms = wall_ms;
+        own.outline.until_ms = 0;
+        own.outline.is_behind = false;
+        for (Change& each : own.changes) each.last = own.outline.last;
     }
-    GRAPE_TRY(upload->finish());
-    blobs_[object.tag] = object;
+    period_time_ = time;
+    GRAPE_DCHECK(fits_period(time));
     return {};
 }
 
-Status Shipper::send_log(const Object& file, std::vector<Object>& pieces) {
-    constexpr uint64_t kPieceBytesMax = 8u << 20;
-    uint64_t at = 0;
-    for (const Object& each : pieces) at += each.size_bytes;
-    if (at >= file.size_bytes) return {};
-    GRAPE_ASSIGN(const base::File local,
-                 open_local(options_.files / base::numbered_name(file.file_number, ".vlog")));
-    for (std::string piece; at < file.size_bytes; at += piece.size()) {
-        piece.resize(static_cast<size_t>(std::min(kPieceBytesMax, file.size_bytes - at)));
-        GRAPE_TRY(local.read_at(at, base::as_mutable_bytes(piece)));
-        const Object object{next_sequence(), base::checksum(piece), Kind::log, file.file_number,
-                            piece.size()};
-        GRAPE_TRY(store_->put(object.name(), piece, stop_));
-        sent_bytes_ += piece.size();
-        pieces.push_back(object);
+Status Shipper::send_changes(Items items, const Journal::Mark& mark) {
+    const auto is_later = [&](const Journal::ItemPtr& item) {
+        return item->number > mark.number ||
+               (item->moment.commit != 0 && !fits_period(item->written));
+    };
+    const auto later = std::ranges::find_if(items, is_later);
+    if (later == items.begin()) {
+        const Journal::Item& item = *items.front();
+        const uint64_t end_ms = stored_->head.period.outline.end_ms();
+        return follow_clock(item.written,
+                            std::min(item.written.wall_ms, std::max(item.moment.wall_ms, end_ms)));
     }
-    return {};
-}
-
-Status Shipper::send_changes(const Items& items) {
+    items.erase(later, items.end());
     if (!items.back()->is_synced) GRAPE_TRY(journal_->store().sync());
     std::map<std::string_view, Object> log_ends;
     for (const Journal::ItemPtr& item : items) {
@@ -254,7 +235,7 @@ Status Shipper::send_changes(const Items& items) {
         }
     }
     Head next = stored_->head;
-    Moment& last = next.period.outline.last;
+    Outline& outline = next.period.outline;
     ObjectsByKey named = objects_;
     std::string raw;
     for (const Journal::ItemPtr& item : items) {
@@ -267,15 +248,14 @@ Status Shipper::send_changes(const Items& items) {
                 more.remove(cat(kObjectsTree, use.key));
                 continue;
             }
-            if (use.file.is_blob()) objects = {object_for(use.file)};
-            GRAPE_TRY(use.file.is_blob() ? send_blob(objects.front())
-                                         : send_log(log_ends[use.key], objects));
+            GRAPE_TRY(files_.send(use.file.is_blob() ? use.file : log_ends[use.key],
+                                  next_sequence(), objects));
             if (use.file.is_blob() || objects.size() != before)
                 more.put(cat(kObjectsTree, use.key), encode_objects(objects));
         }
-        // The clock may have been set back, but moments must stay in order.
-        const Moment moment{item->moment.commit, std::max(item->moment.wall_ms, last.wall_ms)};
-        if (moment.commit != 0) last = moment;
+        // The times of one period ascend.
+        const Moment moment{item->moment.commit, std::max(item->moment.wall_ms, outline.end_ms())};
+        if (moment.commit != 0) outline.last = moment;
         append_batch(raw, {moment, cat(item->batch.bytes(), more.bytes())});
     }
     GRAPE_ASSIGN(Object object, new_object(Kind::changes));
@@ -283,8 +263,10 @@ Status Shipper::send_changes(const Items& items) {
     GRAPE_ASSIGN(const std::string stored, codec.encode(raw, 0));
     GRAPE_TRY(store_->put(object.name(), stored, stop_));
     sent_bytes_ += object.size_bytes = stored.size();
-    next.period.changes.push_back({object, last, raw.size()});
+    next.period.changes.push_back({object, outline.last, raw.size()});
     next.batch = items.back()->number;
+    if (next.batch == mark.number && !options_.is_replica && fits_period(mark.time))
+        outline.until_ms = std::max(outline.until_ms, mark.time.wall_ms);
     objects_.swap(named);
     Status replaced = replace_head(std::move(next));
     GRAPE_DCHECK(replaced.ok() || !stored_);  // so `objects_` is loaded again
@@ -296,6 +278,7 @@ Result<TablePlace> Shipper::write_table(uint64_t expected_bytes,
     GRAPE_ASSIGN(const Object object, new_object(Kind::table));
     GRAPE_ASSIGN(BlockCodec codec, BlockCodec::of(object, store_key_of(options_.keys)));
     const std::unique_ptr<objects::Upload> upload = store_->upload(object.name(), stop_);
+    upload->expect(4 * expected_bytes);  // it is only an estimate
     TableWriter writer(*upload, object, std::move(codec), expected_bytes);
     GRAPE_TRY(fill(writer));
     GRAPE_ASSIGN(const TablePlace place, writer.finish());
@@ -306,7 +289,9 @@ Result<TablePlace> Shipper::write_table(uint64_t expected_bytes,
 Status Shipper::begin_period(Period period, Head next) {
     const Period& old = stored_->head.period;
     period.outline.first_sequence = next_sequence();
-    period.outline.made_ms = options_.clock->wall_ms();
+    period.outline.made_ms =
+        period.outline.begins_anew ? options_.clock->wall_ms() : old.outline.end_ms();
+    period.outline.run_ms = lifetime().run_ms;
     period.outline.last = period.outline.first;
     period.database_id = options_.database_id;
     if (old.database_id == 0) {
@@ -314,17 +299,18 @@ Status Shipper::begin_period(Period period, Head next) {
     } else {
         Head finished;
         finished.period = old;
-        GRAPE_TRY(store_->put(old.outline.name(), encode_head(finished), stop_));
+        // The time after the last commit moves to the period that begins with that commit.
+        if (period.outline.until_ms != 0) finished.period.outline.until_ms = 0;
+        const uint64_t end_ms = finished.period.outline.end_ms(),
+                       begin_ms = period.outline.first.wall_ms;
+        period.outline.follows_behind = old.outline.is_behind;
+        period.outline.is_behind =
+            begin_ms < end_ms || (old.outline.is_behind && begin_ms <= end_ms + Reading::kJumpMs);
+        GRAPE_TRY(store_->put(finished.period.outline.name(), encode_head(finished), stop_));
     }
     next.period = std::move(period);
     // Expiry would take an older blob for garbage, unless the new period begins with it.
-    std::map<uint64_t, Object> named;
-    for (const auto& [key, objects] : objects_) {
-        for (const Object& each : objects) {
-            if (each.is_blob()) named[each.tag] = each;
-        }
-    }
-    blobs_.swap(named);
+    files_.know_only(objects_);
     return replace_head(std::move(next));
 }
 
@@ -342,8 +328,7 @@ Result<Period> Shipper::write_state(Iterator& all, ObjectsByKey& named) {
     std::map<std::string, std::string> own;
     for (const FileUse& use : uses) {
         std::vector<Object>& objects = named[use.key];
-        if (use.file.is_blob()) objects = {object_for(use.file)};
-        GRAPE_TRY(use.file.is_blob() ? send_blob(objects.front()) : send_log(use.file, objects));
+        GRAPE_TRY(files_.send(use.file, next_sequence(), objects));
         own[cat(kObjectsTree, use.key)] = encode_objects(objects);
     }
     GRAPE_TRY(scan_from(all, collection_prefix(), [&](const Entry& entry) {
@@ -369,14 +354,30 @@ Result<Period> Shipper::write_state(Iterator& all, ObjectsByKey& named) {
     return out;
 }
 
+// The state comes with the time of its last commit.
+void Shipper::date_state(uint64_t now_ms, Outline& own) const {
+    const Head& before = stored_->head;
+    const Outline& old = before.period.outline;
+    const bool is_other = before.next >= Next::other_state;
+    uint64_t& wall_ms = own.first.wall_ms;
+    own.begins_anew = true;
+    // Until the claim, another database may have had other commits.
+    if (is_other && !options_.is_replica)
+        wall_ms = std::min(std::max(wall_ms, claimed_ms_), now_ms);
+    if (before.period.database_id == 0) return;
+    own.follows_gap = is_other ? before.next == Next::other_state_after_gap
+                               : own.first.commit > old.last.commit + 1;
+    const bool is_same = !is_other && own.first.commit == old.last.commit;
+    wall_ms = is_same ? old.end_ms() : time_after(old.end_ms() + 1, wall_ms);
+}
+
 Status Shipper::send_state() {
     Head next = stored_->head;
-    for (const Object& each : options_.far_objects ? options_.far_objects() : std::vector<Object>())
-        blobs_[each.tag] = each;
+    for (const Object& each : far_objects()) files_.know(each);
     // An interrupted attempt may have left files.
     const auto take = [this](const objects::Listed& listed) {
         const std::optional<Object> object = Object::of_name(listed.name);
-        if (object && object->is_blob()) blobs_.emplace(object->tag, *object);
+        if (object && object->is_blob() && files_.find(*object) == nullptr) files_.know(*object);
         return true;
     };
     GRAPE_TRY(
@@ -388,27 +389,32 @@ Status Shipper::send_state() {
     ObjectsByKey named;
     GRAPE_ASSIGN(Period period, write_state(*copy.all, named));
     copy.all.reset();
-    const Moment& before = next.period.outline.last;
-    Moment& first = period.outline.first;
-    first.wall_ms = std::max(first.wall_ms, before.wall_ms + (first.commit != before.commit));
-    period.outline.follows_gap =
-        next.period.database_id == options_.database_id && first.commit > before.commit + 1;
-    next.needs_state = false;
-    next.batch = copy.number;
+    date_state(copy.mark.time.wall_ms, period.outline);
+    period_time_ = {period.outline.first.wall_ms, copy.mark.time.monotonic_ms};
+    next.next = Next::batch;
+    next.batch = copy.mark.number;
     objects_.swap(named);
     Status begun = base::catch_nomem([&] { return begin_period(std::move(period), next); });
     if (!begun.ok()) stored_.reset();  // so that `objects_` is loaded again
     return begun;
 }
 
-Status Shipper::end_period(bool is_full) {
-    GRAPE_TRY(claim());
+Status Shipper::send_anew() {
+    GRAPE_TRY(ship());
+    stored_->head.next = Next::state;
+    return ship();
+}
+
+// Returns a period that begins with the last state of the head.
+Result<Period> Shipper::merge_changes(bool is_full) {
     const Period& old = stored_->head.period;
-    if (old.changes.empty() && (!is_full || old.tables.size() <= 1)) return {};
+    Period period{.outline = {}, .database_id = 0, .tables = old.tables, .changes = {}};
+    period.outline.first = old.outline.last;
+    if (old.changes.empty() && !is_full) return period;
     // A new table takes in the newest ones unless they are far larger.
     uint64_t bytes = 0;
     for (const Change& change : old.changes) bytes += change.object.size_bytes;
-    Period merged = old, period;
+    Period merged = old;
     size_t count = 0;
     for (; count < old.tables.size(); ++count) {
         constexpr uint64_t kSmallBytes = 64u << 10;
@@ -425,12 +431,23 @@ Status Shipper::end_period(bool is_full) {
         });
     };
     const Result<TablePlace> table = write_table(bytes, fill);
-    if (table.status().code() == base::Code::corrupt) journal_->drop();  // start anew
+    if (table.status().code() == base::Code::corrupt) {
+        set_audit_sequence(old.outline.first_sequence);
+        stored_->head.next = Next::state;
+    }
     GRAPE_TRY(table.status());
     period.tables = {*table};
     period.tables.insert(period.tables.end(), old.tables.begin() + std::ssize(merged.tables),
                          old.tables.end());
-    period.outline.first = old.outline.last;
+    return period;
+}
+
+Status Shipper::end_period(bool is_full) {
+    GRAPE_TRY(claim());
+    const Period& old = stored_->head.period;
+    if (old.changes.empty() && (!is_full || old.tables.size() <= 1)) return {};
+    GRAPE_ASSIGN(Period period, merge_changes(is_full));
+    period.outline.until_ms = old.outline.until_ms;
     return begin_period(std::move(period), stored_->head);
 }
 
@@ -442,29 +459,54 @@ Status Shipper::set_oldest(uint64_t sequence) {
     return replace_head(std::move(next));
 }
 
-Status Shipper::ship() {
-    const uint64_t wanted = journal_->backlog().last_number;
+Status Shipper::send_until(const Journal::Mark& mark) {
     for (;;) {
         GRAPE_TRY(claim());
         const Head& head = stored_->head;
         const std::optional<Items> items =
-            head.needs_state ? std::nullopt
-                             : journal_->after(head.batch, options_.period_bytes_max / 2);
-        if (items && head.batch >= wanted) return {};
+            head.next != Next::batch ? std::nullopt
+                                     : journal_->after(head.batch, options_.period_bytes_max / 2);
+        if (items && head.batch >= mark.number) return {};
         uint64_t bytes = 0;
         for (const Change& change : head.period.changes) bytes += change.raw_bytes;
         if (!items) {
             GRAPE_TRY(send_state());
-            if (stored_->head.batch >= wanted) return {};
+            if (stored_->head.batch >= mark.number) return {};
         } else if (head.period.changes.size() >= options_.period_changes_max ||
                    bytes >= options_.period_bytes_max) {
             GRAPE_TRY(end_period());
-        } else if (Status sent = send_changes(*items); !sent.ok()) {
+        } else if (Status sent = send_changes(*items, mark); !sent.ok()) {
             // A later state may not need the damaged file.
             if (sent.code() == base::Code::corrupt) journal_->drop();
             return sent;
         }
     }
+}
+
+Status Shipper::record(const Journal::Mark& mark, bool closes) {
+    // A new state may have later batches.
+    if (options_.is_replica || stored_->head.batch != mark.number) return {};
+    if (!fits_period(mark.time)) {
+        GRAPE_TRY(follow_clock(mark.time, mark.time.wall_ms));
+    } else if (!closes && stored_->head.period.outline.until_ms >= mark.time.wall_ms) {
+        return {};
+    }
+    Head next = stored_->head;
+    next.period.outline.until_ms = std::max(next.period.outline.until_ms, mark.time.wall_ms);
+    next.is_closed = closes;
+    return replace_head(std::move(next));
+}
+
+Status Shipper::ship(bool marks) {
+    const Journal::Mark mark = journal_->mark();
+    GRAPE_TRY(send_until(mark));
+    return marks ? record(mark, false) : Status();
+}
+
+Status Shipper::close() {
+    const Journal::Mark mark = journal_->mark();
+    GRAPE_TRY(send_until(mark));
+    return record(mark, true);
 }
 
 }  // namespace grape::storage::archive

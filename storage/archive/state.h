@@ -16,6 +16,7 @@ using ObjectsByKey = std::map<std::string, std::vector<Object>, std::less<>>;
 // A moment by its commit, or the last one up to a time. With neither, the end of the archive.
 struct Wish {
     std::optional<uint64_t> commit = std::nullopt, wall_ms = std::nullopt;
+    bool accepts_less = false;  // if the archive may lack commits up to that time
 
     bool is_newest() const { return !commit && !wall_ms; }
     bool allows(const Moment& moment) const {

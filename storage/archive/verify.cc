@@ -89,13 +89,8 @@ Status Verifier::verify_period(const Outline& outline) {
     }));
     const auto read_change = [this](const Object& object) -> Status {
         GRAPE_ASSIGN(const std::vector<std::string> stored, fetcher_->read_whole({&object, 1}));
-        GRAPE_ASSIGN(const BlockCodec codec, BlockCodec::of(object, store_key_of(keys_)));
-        GRAPE_ASSIGN(const std::string raw, codec.decode(stored.front(), 0));
-        GRAPE_ASSIGN(const std::vector<Batch> batches, decode_batches(raw));
-        std::vector<Entry> entries;
-        for (const Batch& batch : batches) GRAPE_TRY(decode_entries(batch.entries, entries));
-        for (const Entry& entry : entries) GRAPE_TRY(take(entry));
-        return {};
+        return visit_change(object, stored.front(), store_key_of(keys_),
+                            std::bind_front(&Verifier::take, this));
     };
     for (const Change& each : period.changes)
         fetcher_->announce(each.object, 0, each.object.size_bytes);

@@ -6,10 +6,8 @@
 #include "core/base/datetime.h"
 #include "core/base/file.h"
 #include "core/base/split.h"
-#include "core/http_client/client.h"
 #include "storage/crypto/placeholder.h"
 #include "storage/objects/digests.h"
-#include "storage/objects/xml.h"
 
 namespace grape::storage::objects {
 
@@ -37,16 +35,39 @@ Result<std::string> read_settings_file(const std::string& path) {
     return text;
 }
 
+// Names get lower case. A line that is indented more than its name belongs to it, and gives a name
+// such as `s3.endpoint_url`.
 void read_section(std::string_view text, std::string_view wanted, Variables& out) {
+    std::string outer;
+    size_t outer_indent = 0;
     for (bool is_inside = false; !text.empty();) {
-        std::string_view line = trimmed(base::take_until('\n', text));
+        const std::string_view whole = base::take_until('\n', text);
+        std::string_view line = trimmed(whole);
+        if (line.empty() || line.starts_with('#') || line.starts_with(';')) continue;
         if (line.starts_with('[')) {
             is_inside = trimmed(line.substr(1, line.find(']') - 1)) == wanted;
-        } else if (is_inside && !line.starts_with('#') && !line.starts_with(';')) {
-            const std::string name(trimmed(base::take_until('=', line)));
-            out[name] = trimmed(line);
+            outer.clear();
+            continue;
         }
+        const size_t indent = whole.find_first_not_of(" \t");
+        const size_t end = std::min(line.find_first_of("=:"), line.size());
+        std::string name(trimmed(line.substr(0, end)));
+        for (char& each : name) {
+            if (each >= 'A' && each <= 'Z') each = static_cast<char>(each - 'A' + 'a');
+        }
+        if (!outer.empty() && indent > outer_indent) {
+            name = cat(outer, '.', name);
+        } else {
+            outer = name;
+            outer_indent = indent;
+        }
+        if (is_inside) out[name] = trimmed(line.substr(std::min(end + 1, line.size())));
     }
+}
+
+std::string value_of(const Variables& all, std::string_view name) {
+    const auto found = all.find(name);
+    return found == all.end() ? "" : std::string(trimmed(found->second));
 }
 
 }  // namespace
@@ -68,6 +89,10 @@ Variables aws_variables() {
                                    "AWS_WEB_IDENTITY_TOKEN_FILE",
                                    "AWS_ROLE_ARN",
                                    "AWS_ROLE_SESSION_NAME",
+                                   "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI",
+                                   "AWS_CONTAINER_CREDENTIALS_FULL_URI",
+                                   "AWS_CONTAINER_AUTHORIZATION_TOKEN",
+                                   "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE",
                                    "AWS_CA_BUNDLE",
                                    "AWS_MAX_ATTEMPTS",
                                    "AWS_VIRTUAL_HOSTED_STYLE_REQUEST",
@@ -79,25 +104,38 @@ Variables aws_variables() {
     return out;
 }
 
-std::string AwsAccount::variable(std::string_view name) const {
-    const auto found = variables_.find(name);
-    return found == variables_.end() ? "" : std::string(trimmed(found->second));
+std::string amazon_url(std::string_view service, std::string_view region) {
+    const char* const domain = region.starts_with("cn-")     ? "amazonaws.com.cn"
+                               : region.starts_with("eusc-") ? "amazonaws.eu"
+                                                             : "amazonaws.com";
+    return cat("https://", service, '.', region, region.empty() ? "" : ".", domain);
 }
 
-Variables AwsAccount::profile() const {
-    const std::string name = variable("AWS_PROFILE").empty() ? "default" : variable("AWS_PROFILE");
+std::string AwsAccount::variable(std::string_view name) const {
+    return value_of(variables_, name);
+}
+
+std::string AwsAccount::profile_name() const {
+    return variable("AWS_PROFILE").empty() ? "default" : variable("AWS_PROFILE");
+}
+
+std::string AwsAccount::settings_text(std::string_view path_variable,
+                                      std::string_view usual) const {
     const std::string home = variable(variable("HOME").empty() ? "USERPROFILE" : "HOME");
-    const auto text_of = [&](std::string_view path_variable, std::string_view usual) {
-        std::string path = variable(path_variable);
-        if (path.empty() && !home.empty()) path = cat(home, "/.aws/", usual);
-        Result<std::string> text = read_settings_file(path);
-        return text.ok() ? std::move(text).value() : "";
-    };
+    std::string path = variable(path_variable);
+    if (path.empty() && !home.empty()) path = cat(home, "/.aws/", usual);
+    Result<std::string> text = read_settings_file(path);
+    return text.ok() ? std::move(text).value() : "";
+}
+
+// Has the settings of its section `services` too.
+Variables AwsAccount::profile(const std::string& name) const {
     Variables out;
-    const std::string config = text_of("AWS_CONFIG_FILE", "config");
+    const std::string config = settings_text("AWS_CONFIG_FILE", "config");
     if (name == "default") read_section(config, name, out);
     read_section(config, "profile " + name, out);
-    read_section(text_of("AWS_SHARED_CREDENTIALS_FILE", "credentials"), name, out);
+    read_section(settings_text("AWS_SHARED_CREDENTIALS_FILE", "credentials"), name, out);
+    if (out.contains("services")) read_section(config, "services " + out["services"], out);
     return out;
 }
 
@@ -105,15 +143,23 @@ std::string AwsAccount::region() const {
     for (const char* const name : {"AWS_REGION", "AWS_DEFAULT_REGION"}) {
         if (!variable(name).empty()) return variable(name);
     }
-    return profile()["region"];
+    return value_of(profile(profile_name()), "region");
 }
 
 std::string AwsAccount::endpoint(std::string_view service) const {
+    const bool is_s3 = service == "S3";
     for (const std::string& name : {cat("AWS_ENDPOINT_URL_", service), cat("AWS_ENDPOINT_URL"),
-                                    cat(service == "S3" ? "AWS_ENDPOINT" : "")}) {
+                                    cat(is_s3 ? "AWS_ENDPOINT" : "")}) {
         if (!variable(name).empty()) return variable(name);
     }
-    return profile()["endpoint_url"];
+    const Variables all = profile(profile_name());
+    const std::string own = value_of(all, is_s3 ? "s3.endpoint_url" : "sts.endpoint_url");
+    return own.empty() ? value_of(all, "endpoint_url") : own;
+}
+
+bool AwsAccount::names_container() const {
+    return !variable("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI").empty() ||
+           !variable("AWS_CONTAINER_CREDENTIALS_FULL_URI").empty();
 }
 
 bool AwsAccount::names_credentials() const {
@@ -123,66 +169,93 @@ bool AwsAccount::names_credentials() const {
     if (!given_.access_key.empty()) return true;
     if (!variable("AWS_ACCESS_KEY_ID").empty())
         return has("AWS_ACCESS_KEY_ID") && has("AWS_SECRET_ACCESS_KEY");
-    Variables all = profile();
-    return has("AWS_WEB_IDENTITY_TOKEN_FILE") || !all["web_identity_token_file"].empty() ||
+    Variables all = profile(profile_name());
+    return has("AWS_WEB_IDENTITY_TOKEN_FILE") || names_container() || !all["role_arn"].empty() ||
            !all["aws_access_key_id"].empty();
 }
 
-Result<AwsAccount::Found> AwsAccount::assume_role(const std::string& role,
-                                                  const std::string& token_file,
-                                                  const Stop& stop) const {
+Issuer AwsAccount::issuer(const Stop& stop) const {
+    const std::string area = region(), url = endpoint("STS");
+    return {.sts_url = url.empty() ? amazon_url("sts", area) : url,
+            .region = area.empty() ? "us-east-1" : area,
+            .authorities = variable("AWS_CA_BUNDLE"),
+            .clock = clock_,
+            .stop = stop};
+}
+
+Result<AwsAccount::Found> AwsAccount::from_variables() const {
+    if (variable("AWS_ACCESS_KEY_ID").empty() || !names_credentials()) {
+        return Status::make_invalid(
+            "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY: one is empty, or looks like a "
+            "variable that was not expanded");
+    }
+    return Found{{variable("AWS_ACCESS_KEY_ID"), variable("AWS_SECRET_ACCESS_KEY"),
+                  variable("AWS_SESSION_TOKEN")},
+                 UINT64_MAX};
+}
+
+Result<AwsAccount::Found> AwsAccount::from_web_identity(const Role& role,
+                                                        const std::string& token_file,
+                                                        const Stop& stop) const {
     const Result<std::string> token = read_settings_file(token_file);
     if (!token.ok()) return Status::make_io("the token for S3: ", token.status().message());
-    const std::string session = variable("AWS_ROLE_SESSION_NAME"), area = region();
-    const std::string body =
-        cat("Action=AssumeRoleWithWebIdentity&Version=2011-06-15&RoleArn=", escape_for_url(role),
-            "&RoleSessionName=", escape_for_url(session.empty() ? "grape" : session),
-            "&WebIdentityToken=", escape_for_url(trimmed(*token)));
-    const http_client::TlsFiles tls{variable("AWS_CA_BUNDLE"), "", ""};
-    http_client::Request request{"POST", endpoint("STS"), {}, body};
-    if (request.url.empty())
-        request.url = cat("https://sts.", area, area.empty() ? "" : ".", "amazonaws.com/");
-    request.timeout_ms = 30'000;
-    request.tls = &tls;
-    request.waiting = [&stop](bool) { return check(stop); };
-    const http_client::Response response = http_client::Client().send(request);
-    if (!response.failure.ok()) return response.failure.with_context("STS");
-    const std::string_view xml = response.body;
-    Found out{{element_text(xml, "AccessKeyId"), element_text(xml, "SecretAccessKey"),
-               element_text(xml, "SessionToken")}};
-    const auto end_us = base::parse_datetime_us(element_text(xml, "Expiration"));
-    if (response.status != 200 || out.credentials.access_key.empty() || end_us.value_or(0) <= 0) {
-        return Status::make_io("STS: status ", response.status, " ",
-                               element_text(xml, "Code").substr(0, 64), ": ",
-                               element_text(xml, "Message").substr(0, 300));
+    return issuer(stop).exchange_token(role, trimmed(*token));
+}
+
+Result<AwsAccount::Found> AwsAccount::from_container(const Stop& stop) const {
+    GRAPE_ASSIGN(const std::string url,
+                 container_url(variable("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"),
+                               variable("AWS_CONTAINER_CREDENTIALS_FULL_URI")));
+    const std::string file = variable("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE");
+    const Result<std::string> token =
+        file.empty() ? variable("AWS_CONTAINER_AUTHORIZATION_TOKEN") : read_settings_file(file);
+    if (!token.ok()) return Status::make_io("the token for S3: ", token.status().message());
+    return issuer(stop).ask_container(url, trimmed(*token));
+}
+
+// Returns the credentials with which the role of the profile `name` is assumed.
+Result<AwsAccount::Found> AwsAccount::from_source_of(const Variables& role, const std::string& name,
+                                                     int depth, const Stop& stop) const {
+    constexpr int kDepthMax = 8;
+    const std::string other = value_of(role, "source_profile"),
+                      source = value_of(role, "credential_source");
+    if (!other.empty() && depth < kDepthMax) return from_profile(other, depth + 1, stop);
+    if (source == "Environment") return from_variables();
+    if (source == "EcsContainer") return from_container(stop);
+    return Status::make_io("the profile '", name, "' has a role_arn, so it needs a source_profile ",
+                           "that leads to keys, or the credential_source Environment or ",
+                           "EcsContainer");
+}
+
+// The keys of a source come before its role, and those of the first profile after it.
+Result<AwsAccount::Found> AwsAccount::from_profile(const std::string& name, int depth,
+                                                   const Stop& stop) const {
+    Variables all = profile(name);
+    const Role role{all["role_arn"], all["role_session_name"], all["external_id"]};
+    const bool has_keys = !all["aws_access_key_id"].empty();
+    const bool has_source = all.contains("source_profile") || all.contains("credential_source");
+    if (!all["web_identity_token_file"].empty())
+        return from_web_identity(role, all["web_identity_token_file"], stop);
+    if (!role.arn.empty() && (!has_keys || (depth == 0 && has_source))) {
+        GRAPE_ASSIGN(const Found source, from_source_of(all, name, depth, stop));
+        return issuer(stop).assume_role(role, source.credentials);
     }
-    out.end_ms = static_cast<uint64_t>(*end_us) / 1000;
-    out.renew_ms = clock_.wall_ms() / 2 + out.end_ms / 2;
-    return out;
+    if (!has_keys && depth == 0 && names_container()) return from_container(stop);
+    if (!has_keys && (depth != 0 || !variable("AWS_PROFILE").empty()))
+        return Status::make_io("AWS_PROFILE: '", name, "' has no access key");
+    // Another program may renew the keys in the file.
+    return Found{{all["aws_access_key_id"], all["aws_secret_access_key"], all["aws_session_token"]},
+                 clock_.wall_ms() + kMinuteMs};
 }
 
 Result<AwsAccount::Found> AwsAccount::find(const Stop& stop) const {
     if (!given_.access_key.empty()) return Found{given_, UINT64_MAX};
-    if (!variable("AWS_ACCESS_KEY_ID").empty()) {
-        if (!names_credentials()) {
-            return Status::make_invalid(
-                "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY: one is empty, or looks like a "
-                "variable that was not expanded");
-        }
-        return Found{{variable("AWS_ACCESS_KEY_ID"), variable("AWS_SECRET_ACCESS_KEY"),
-                      variable("AWS_SESSION_TOKEN")},
-                     UINT64_MAX};
+    if (!variable("AWS_ACCESS_KEY_ID").empty()) return from_variables();
+    if (const std::string file = variable("AWS_WEB_IDENTITY_TOKEN_FILE"); !file.empty()) {
+        return from_web_identity({variable("AWS_ROLE_ARN"), variable("AWS_ROLE_SESSION_NAME"), ""},
+                                 file, stop);
     }
-    if (const std::string file = variable("AWS_WEB_IDENTITY_TOKEN_FILE"); !file.empty())
-        return assume_role(variable("AWS_ROLE_ARN"), file, stop);
-    Variables all = profile();
-    if (!all["web_identity_token_file"].empty())
-        return assume_role(all["role_arn"], all["web_identity_token_file"], stop);
-    if (all["aws_access_key_id"].empty() && !variable("AWS_PROFILE").empty())
-        return Status::make_io("AWS_PROFILE: '", variable("AWS_PROFILE"), "' has no access key");
-    // Another program may renew the keys in the file.
-    return Found{{all["aws_access_key_id"], all["aws_secret_access_key"], all["aws_session_token"]},
-                 clock_.wall_ms() + kMinuteMs};
+    return from_profile(profile_name(), 0, stop);
 }
 
 Result<Credentials> AwsAccount::credentials(const Stop& stop) {
@@ -224,7 +297,8 @@ Status sign(SignedParts& parts, const Credentials& credentials, std::string_view
     GRAPE_ASSIGN(const std::string hash,
                  sha256(cat(parts.method, '\n', parts.path, '\n', parts.query, '\n', lines, '\n',
                             names, '\n', parts.headers["x-amz-content-sha256"])));
-    const std::string scope = cat(time.substr(0, 8), '/', region, "/s3/aws4_request");
+    const std::string scope =
+        cat(time.substr(0, 8), '/', region, '/', parts.service, "/aws4_request");
     std::string key = "AWS4" + credentials.secret_key;
     for (std::string_view rest = scope; !rest.empty();) {
         GRAPE_ASSIGN(key, hmac_sha256(key, base::take_until('/', rest)));

@@ -10,7 +10,7 @@
 #include "core/base/clock.h"
 #include "core/base/mutex.h"
 #include "core/base/result.h"
-#include "storage/objects/object_store.h"
+#include "storage/objects/issuer.h"
 
 namespace grape::storage::objects {
 
@@ -19,10 +19,8 @@ using Variables = std::map<std::string, std::string, std::less<>>;
 // Those of this process that concern S3.
 Variables aws_variables();
 
-// Without an access key, requests are not signed.
-struct Credentials {
-    std::string access_key, secret_key, session_token;
-};
+// Returns the address of a service of Amazon, such as "s3". `region` may be empty.
+std::string amazon_url(std::string_view service, std::string_view region);
 
 class AwsAccount {
   public:
@@ -37,20 +35,27 @@ class AwsAccount {
     // Whether any source has keys or a role. Sends no request.
     bool names_credentials() const;
 
-    // Temporary credentials are renewed in time.
+    // Temporary credentials are renewed in time. Code::busy means a failure that may soon pass.
     base::Result<Credentials> credentials(const Stop& stop) GRAPE_EXCLUDES(mutex_);
     // Makes the next call of credentials() look at their source again.
     void distrust() GRAPE_EXCLUDES(mutex_);
 
   private:
-    struct Found {
-        Credentials credentials;
-        uint64_t renew_ms = 0, end_ms = UINT64_MAX;
-    };
-    Variables profile() const;
+    using Found = IssuedCredentials;
+
+    std::string profile_name() const;
+    std::string settings_text(std::string_view path_variable, std::string_view usual) const;
+    Variables profile(const std::string& name) const;
+    Issuer issuer(const Stop& stop) const;
     base::Result<Found> find(const Stop& stop) const;
-    base::Result<Found> assume_role(const std::string& role, const std::string& token_file,
-                                    const Stop& stop) const;
+    base::Result<Found> from_variables() const;
+    base::Result<Found> from_profile(const std::string& name, int depth, const Stop& stop) const;
+    base::Result<Found> from_source_of(const Variables& role, const std::string& name, int depth,
+                                       const Stop& stop) const;
+    base::Result<Found> from_web_identity(const Role& role, const std::string& token_file,
+                                          const Stop& stop) const;
+    bool names_container() const;
+    base::Result<Found> from_container(const Stop& stop) const;
 
     const Variables variables_;
     const Credentials given_;
@@ -63,6 +68,7 @@ class AwsAccount {
 struct SignedParts {
     std::string_view method, path, query;        // the query is sorted by name
     std::map<std::string, std::string> headers;  // with `host` and `x-amz-content-sha256`
+    std::string_view service = "s3";
 };
 // Adds the headers of a signature of version 4.
 base::Status sign(SignedParts& parts, const Credentials& credentials, std::string_view region,

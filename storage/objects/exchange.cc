@@ -52,7 +52,7 @@ struct Exchanger::Attempt {
     Exchange* exchange = nullptr;
     uint64_t received = 0, skipped = 0;
     std::string region = {}, true_region = {};
-    bool has_other_range = false;
+    bool has_other_range = false, is_signed = false;
 
     // A server without ranges sends the whole object.
     Status take(std::string_view part, bool is_whole) {
@@ -110,8 +110,7 @@ std::string Exchanger::region() {
 std::string Exchanger::top_url(const std::string& region) const {
     if (!account_) return address_;
     std::string url = settings_.endpoint;
-    if (url.empty())
-        url = cat("https://s3.", region, ".amazonaws.com", region.starts_with("cn-") ? ".cn" : "");
+    if (url.empty()) url = amazon_url("s3", region);
     if (settings_.style == BucketSettings::Style::path) return cat(url, '/', settings_.bucket);
     return url.insert(url.find("://") + 3, settings_.bucket + ".");
 }
@@ -135,7 +134,8 @@ Status Exchanger::prepare(Attempt& attempt, const Credentials& credentials,
             return attempt.take(part, false);
         };
     }
-    if (!credentials.access_key.empty()) {
+    attempt.is_signed = !credentials.access_key.empty();
+    if (attempt.is_signed) {
         parts.headers["host"] = url.substr(host_at, path_at - host_at);
         std::string& hash = parts.headers["x-amz-content-sha256"] = "UNSIGNED-PAYLOAD";
         if (!parts.headers.contains("x-amz-checksum-crc32c")) {
@@ -175,8 +175,11 @@ Exchanger::Verdict Exchanger::judge_refusal(const Attempt& attempt, const std::s
     if (status == 416) return {Status::make_corrupt(place, ": the object is too short")};
     if (status == 404 && (code.empty() || code == "NoSuchKey" || !account_))
         return {Status::make_not_found(place, ": there is no such object")};
-    const Status failure = Status::make_io(place, ": status ", status, code.empty() ? "" : " ",
-                                           code, message.empty() ? "" : ": ", message);
+    const bool lacks_keys = account_ && !attempt.is_signed && (status == 401 || status == 403);
+    const Status failure = Status::make_io(
+        place, ": status ", status, code.empty() ? "" : " ", code, message.empty() ? "" : ": ",
+        message,
+        lacks_keys ? "; the request was not signed, because no credentials were found" : "");
     if (account_ && !attempt.true_region.empty() && attempt.true_region != attempt.region &&
         has_only(attempt.true_region, "-")) {
         const base::MutexLock lock(mutex_);
@@ -211,15 +214,22 @@ Exchanger::Verdict Exchanger::judge(const Attempt& attempt) {
     return {is_range ? Status::make_corrupt(place, ": the object is too short") : Status()};
 }
 
+Result<Credentials> Exchanger::find_credentials(const Stop& stop) {
+    if (!account_) return Credentials();
+    for (uint32_t round = 1;; ++round) {
+        Result<Credentials> found = account_->credentials(stop);
+        if (found.status().code() != base::Code::busy) return found;
+        if (round >= attempts_max_) return Status::make_io(found.status().message());
+        GRAPE_TRY(pause_before(round, 0, stop));
+    }
+}
+
 Status Exchanger::run(std::span<Exchange> exchanges, const Stop& stop) {
     std::vector<Attempt> attempts;
     for (Exchange& each : exchanges) attempts.push_back({&each});
     for (uint32_t round = 1; !attempts.empty(); ++round) {
         GRAPE_TRY(objects::check(stop));
-        Credentials credentials;
-        if (account_) {
-            GRAPE_ASSIGN(credentials, account_->credentials(stop));
-        }
+        GRAPE_ASSIGN(const Credentials credentials, find_credentials(stop));
         std::vector<http_client::Request> requests(attempts.size());
         for (size_t i = 0; i < attempts.size(); ++i)
             GRAPE_TRY(prepare(attempts[i], credentials, requests[i]));

@@ -47,6 +47,7 @@ class Exchanger {
         bool may_pass = false;
     };
 
+    base::Result<Credentials> find_credentials(const Stop& stop);
     base::Status prepare(Attempt& attempt, const Credentials& credentials,
                          http_client::Request& request);
     Verdict judge(const Attempt& attempt);

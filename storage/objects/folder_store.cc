@@ -123,8 +123,12 @@ class FolderStore final : public ObjectStore {
         return version_of(bytes);
     }
     Status remove(std::span<const std::string> names, const Stop&) override {
-        for (const std::string& name : names) GRAPE_TRY(base::remove_file(top_ / name, nullptr));
-        return {};
+        Status outcome;
+        for (const std::string& name : names) {
+            Status removed = base::remove_file(top_ / name, nullptr);
+            if (outcome.ok()) outcome = std::move(removed);
+        }
+        return outcome;
     }
 
   private:

@@ -57,10 +57,11 @@ class BucketUpload final : public Upload {
     BucketUpload(const BucketUpload&) = delete;
     BucketUpload& operator=(const BucketUpload&) = delete;
 
+    void expect(uint64_t size_bytes) override { part_bytes_ = part_bytes_for(size_bytes); }
     Status append(std::string_view bytes) override {
         while (!bytes.empty()) {
-            if (part_.size() == part_bytes()) GRAPE_TRY(send_part());
-            const size_t size = std::min(bytes.size(), part_bytes() - part_.size());
+            if (part_.size() == part_bytes_) GRAPE_TRY(send_part());
+            const size_t size = std::min(bytes.size(), part_bytes_ - part_.size());
             part_.append(bytes.substr(0, size));
             bytes.remove_prefix(size);
         }
@@ -83,9 +84,6 @@ class BucketUpload final : public Upload {
     }
 
   private:
-    // There can be only 10,000 parts, so later ones are larger.
-    size_t part_bytes() const { return size_t{8} << 20 << std::min(parts_ / 1000, 7U); }
-
     bool is_stored() {
         uint8_t last = 0;
         Exchange probe{.name = name_, .offset = sent_bytes_ - 1, .out = {&last, 1}};
@@ -120,6 +118,7 @@ class BucketUpload final : public Upload {
     const Stop& stop_;
     std::string part_, list_;
     std::string query_;  // names the upload while it is open
+    size_t part_bytes_ = part_bytes_for(0);
     uint32_t parts_ = 0;
     uint64_t sent_bytes_ = 0;
 };
@@ -159,17 +158,7 @@ class HttpStore final : public ObjectStore {
         return std::make_unique<BucketUpload>(exchanger_, name, stop);
     }
     Result<std::string> replace(const std::string& name, std::string_view bytes,
-                                const std::string& version, const Stop& stop) override {
-        GRAPE_ASSIGN(Exchange put, put_of(exchanger_, name, bytes));
-        put.headers[version.empty() ? "if-none-match" : "if-match"] =
-            version.empty() ? "*" : version;
-        const Status written = exchanger_.run({&put, 1}, stop);
-        if (written.code() == base::Code::not_found)
-            return Status::make_conflict(address(), '/', name, ": was deleted meanwhile");
-        GRAPE_TRY(written);
-        if (!put.response.etag.empty()) return put.response.etag;
-        return Status::make_io(address(), ": the store sends no ETag");
-    }
+                                const std::string& version, const Stop& stop) override;
     Status remove(std::span<const std::string> names, const Stop& stop) override {
         GRAPE_TRY(check_is_bucket(exchanger_));
         std::vector<Exchange> all;
@@ -178,8 +167,44 @@ class HttpStore final : public ObjectStore {
     }
 
   private:
+    Result<std::string> put_if(const std::string& name, std::string_view bytes,
+                               std::string_view version, const Stop& stop);
+
     Exchanger exchanger_;
+    std::atomic<bool> takes_quotes_ = false, refuses_quotes_ = false;  // around an ETag
 };
+
+Result<std::string> HttpStore::put_if(const std::string& name, std::string_view bytes,
+                                      std::string_view version, const Stop& stop) {
+    GRAPE_ASSIGN(Exchange put, put_of(exchanger_, name, bytes));
+    put.headers[version.empty() ? "if-none-match" : "if-match"] = version.empty() ? "*" : version;
+    const Status written = exchanger_.run({&put, 1}, stop);
+    if (written.code() == base::Code::not_found)
+        return Status::make_conflict(address(), '/', name, ": was deleted meanwhile");
+    if (put.response.status == 501) {
+        return Status::make_unsupported(written.message(),
+                                        "; the store lacks conditional writes, or checksums");
+    }
+    GRAPE_TRY(written);
+    if (!put.response.etag.empty()) return put.response.etag;
+    return Status::make_io(address(), ": the store sends no ETag");
+}
+
+// Some gateways of Ceph refuse an ETag in the quotes in which they have sent it.
+Result<std::string> HttpStore::replace(const std::string& name, std::string_view bytes,
+                                       const std::string& version, const Stop& stop) {
+    if (version.size() <= 2 || !version.starts_with('"')) return put_if(name, bytes, version, stop);
+    const std::string_view bare = std::string_view(version).substr(1, version.size() - 2);
+    if (refuses_quotes_) return put_if(name, bytes, bare, stop);
+    Result<std::string> written = put_if(name, bytes, version, stop);
+    if (written.ok()) takes_quotes_ = true;
+    if (takes_quotes_ || written.status().code() != base::Code::conflict) return written;
+    if (const Result<Versioned> now = get(name, stop); !now.ok() || now->version != version)
+        return written;
+    written = put_if(name, bytes, bare, stop);
+    if (written.ok()) refuses_quotes_ = true;
+    return written;
+}
 
 Status HttpStore::list(const std::string& prefix, const std::string& after,
                        const std::function<bool(const Listed&)>& visit, const Stop& stop) {
@@ -222,6 +247,11 @@ Result<std::shared_ptr<ObjectStore>> checked(const std::shared_ptr<HttpStore>& s
 }
 
 }  // namespace
+
+size_t part_bytes_for(uint64_t object_bytes) {
+    constexpr uint64_t kPartsMax = 10'000, kStepBytes = 8U << 20;
+    return static_cast<size_t>((object_bytes / (kPartsMax * kStepBytes) + 1) * kStepBytes);
+}
 
 Result<std::shared_ptr<ObjectStore>> make_bucket_store(BucketSettings settings) {
     return checked(std::make_shared<HttpStore>(std::move(settings)));

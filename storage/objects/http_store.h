@@ -24,6 +24,9 @@ struct BucketSettings {
     Variables variables = {};
 };
 
+// The size of all parts of an upload but the last. Some stores demand equal ones.
+size_t part_bytes_for(uint64_t object_bytes);
+
 // Neither opens a connection.
 base::Result<std::shared_ptr<ObjectStore>> make_bucket_store(BucketSettings settings);
 base::Result<std::shared_ptr<ObjectStore>> make_web_store(const std::string& url);

@@ -45,6 +45,8 @@ struct Listed {
 class Upload {
   public:
     virtual ~Upload() = default;
+    // Announces the size, before the first append().
+    virtual void expect(uint64_t /*size_bytes*/) {}
     virtual base::Status append(std::string_view bytes) = 0;
     virtual base::Status finish() = 0;
 };
@@ -75,7 +77,7 @@ class ObjectStore {
     // Returns the new version, or Code::conflict. After any error, the write may have happened.
     virtual base::Result<std::string> replace(const std::string& name, std::string_view bytes,
                                               const std::string& version, const Stop& stop) = 0;
-    // Missing objects are no error.
+    // Tries all names. Missing objects are no error.
     virtual base::Status remove(std::span<const std::string> names, const Stop& stop) = 0;
 
     virtual base::Status put(const std::string& name, std::string_view bytes, const Stop& stop) {

@@ -77,7 +77,7 @@ def test_a_file_is_sent_once():
 def test_writes_without_the_archive_leave_a_gap():
     with grapedb.open("db", archive="archive") as db:
         add(db, 0, 5)
-    with grapedb.open("db") as db:
+    with grapedb.open("db", archive="off") as db:
         for first in range(5, 9):
             add(db, first, 1)
     with grapedb.open("db", archive="archive") as db:
@@ -204,5 +204,5 @@ def test_the_next_owner_of_a_shared_database_continues_the_archive():
         add(other, 5, 5)
         other.flush()
         assert len(state_of("archive")) == 10
-    with grapedb.open("db"), pytest.raises(grapedb.BusyError, match="open with none"):
+    with grapedb.open("db", archive="off"), pytest.raises(grapedb.BusyError, match="open with none"):
         grapedb.open("db", archive="archive")

@@ -110,3 +110,57 @@ def test_a_store_that_hangs_never_blocks_writes(store):
         db.flush()
         with grapedb.open(store.address) as reader:
             assert content(reader) == content(db)
+
+
+def test_a_store_that_refuses_quoted_tags_works(store):
+    def like_ceph(request):
+        if request.headers.get("if-match", "").startswith('"'):
+            return refusal(412, "PreconditionFailed")
+        return store.forward(request)
+
+    store.answer = like_ceph
+    round_trip(store.address)
+
+
+@pytest.mark.parametrize(("status", "needs_condition", "cause"), [
+    (403, False, "status 403"), (501, False, "lacks conditional writes"), (412, True, "was changed meanwhile")])
+def test_an_address_that_has_never_worked_never_opens(store, status, needs_condition, cause):
+    def refuse(request):
+        is_refused = request.method == "PUT" and (not needs_condition or "if-match" in request.headers)
+        return refusal(status, "Refused") if is_refused else store.forward(request)
+
+    store.answer = refuse
+    grapedb.open("archived", archive="folder").close()
+    for name in ("db", "archived") * 2:
+        with pytest.raises(grapedb.Error, match=cause):
+            grapedb.open(name, archive=f"{store.address}/{name}")
+    with grapedb.open("archived") as db:
+        assert db.health()["archive"]["address"].endswith("/folder")
+
+
+def test_refused_deletions_have_pauses_and_show_in_health(store):
+    def deletions():
+        return [request.path for request in store.requests if request.method == "DELETE"]
+
+    store.answer = lambda request: refusal(403, "Locked") if request.method == "DELETE" else store.forward(request)
+    with grapedb.open("db", archive=store.address + "?keep=100ms&interval=10ms") as db:
+        add(db, 0, 5)
+        db.flush()
+        add(db, 5, 5)
+        wait_until(lambda: "cannot delete old moments" in db.health()["checks"]["archive"]["message"])
+        for first in range(10, 30):
+            add(db, first, 1)
+            db.flush()
+        assert deletions().count(deletions()[0]) < 15
+        store.answer = store.forward
+        wait_until(lambda: db.health()["level"] == "healthy")
+
+
+def test_an_object_that_cannot_be_read_shows_in_health(store):
+    round_trip(store.address, 5000, 64)
+    store.answer = lambda request: (refusal(403, "InvalidObjectState") if request.path.endswith(".vec")
+                                    else store.forward(request))
+    del os.environ["AWS_ENDPOINT_URL"]  # the database remembers it
+    with grapedb.open("db") as db:
+        db.flush()
+        assert "InvalidObjectState" in db.health()["checks"]["archive"]["message"]

@@ -307,7 +307,7 @@ def test_a_faulty_replica_sends_nothing(folder):
         (note,) = Path(folder).glob("node*/db/shards/*/.archive")
         number = int(note.relative_to(folder).parts[0].removeprefix("node"))
         cluster.nodes.pop(number).stop()
-        with grapedb.open(note.parent) as db:
+        with grapedb.open(note.parent, archive="off") as db:
             for each in range(20):
                 db.collection("c").delete([each])
         cluster.start(number)

@@ -71,7 +71,9 @@ def test_without_the_store_reads_fail_and_writes_go_on(store):
         store.answer = store.forward
         after = content(db)
         assert len(after) == 13_999 and state.items() <= after.items()
-    assert "set GRAPE_ARCHIVE" in grape("count", "db", "c", code=4)
+    shutil.copytree("db", "copy")
+    assert "set GRAPE_ARCHIVE" in grape("count", "copy", "c", code=4)
+    assert grape("count", "db", "c") == "13999\n"
     with grapedb.open("db", archive=address) as db:
         assert content(db) == after and db.verify()["problems"] == []
 
@@ -140,6 +142,8 @@ def test_commands_know_files_that_have_left_the_disk():
         state = fill(db)
     assert "stub" in grape("inspect", "db")
     assert "only in its archive" in grape("salvage", "db", "new", code=4)
+    for command in ("optimize", "erase-deleted"):
+        grape(command, "db", GRAPE_ARCHIVE="archive?disk=4MB")
     shutil.copytree("db", "twin")
     grape("backup", "twin", "whole", GRAPE_ARCHIVE="archive")
     with grapedb.open("whole") as whole, grapedb.open("db", archive="archive") as db:

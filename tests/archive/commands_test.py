@@ -6,7 +6,7 @@ import time
 
 import grapedb
 import pytest
-from archive_support import add, commit_of, content, grape, spans
+from archive_support import Proxy, Reply, add, commit_of, content, grape, spans
 from programs import built
 from server_support import Server, wait_until
 
@@ -124,7 +124,7 @@ def test_missing_points_return_and_later_writes_stay():
 def test_the_error_names_the_last_moment_of_a_deleted_collection(has_gap):
     with grapedb.open("db", archive="archive") as db:
         add(db, 0, 5)
-    with grapedb.open("db", archive=None if has_gap else "archive") as db:
+    with grapedb.open("db", archive="off" if has_gap else "archive") as db:
         add(db, 5, 5)
         add(db, 10, 5)
         time.sleep(0.3)
@@ -143,3 +143,21 @@ def test_the_error_names_the_last_moment_of_a_deleted_collection(has_gap):
         with grapedb.open(target) as db:
             assert content(db) == state
     assert "choose another one" in grape("restore", "archive", "db", "--collection", "never", code=3)
+
+
+@pytest.mark.parametrize("fate", ["timeout", "cut", "repeated"])
+def test_a_restore_through_a_url_is_applied_once(folder, fate):
+    def meddle(request):
+        reply = proxy.forward(request)
+        if b"snapshots/recover" not in request.body or server.count() != 3:
+            return reply
+        assert server.send("PUT", "/collections/c/points", {"points": [{"id": 9, "vector": [1, 1]}]}).result
+        return {"timeout": Reply(504, [], b""), "cut": None}[fate] if fate != "repeated" else proxy.forward(request)
+
+    with Server(folder, "--archive", "archive?interval=10ms") as server, Proxy(server.port) as proxy:
+        server.fill()
+        wait_until(lambda: server.metric("grape_archive_commit") >= 2)
+        proxy.answer = meddle
+        words = "restore", "archive", proxy.url, "--commit", 2, "--collection", "c", "--replace"
+        assert ("reply is missing" in grape(*words, code=0 if fate == "repeated" else 8)) == (fate != "repeated")
+        assert server.count() == 4

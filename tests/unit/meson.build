@@ -100,7 +100,8 @@ unit_tests = {
 }
 if has_archives
   unit_tests += {'archive': {'sources': files(
-    'core/engine/archive_test.cc', 'storage/archive/range_cache_test.cc', 'storage/objects/aws_test.cc')}}
+    'core/engine/archive_history_test.cc', 'core/engine/archive_test.cc', 'storage/archive/lifetime_test.cc',
+    'storage/archive/range_cache_test.cc', 'storage/objects/aws_test.cc')}}
 endif
 if has_strict_files
   unit_tests += {'strict_files': {'sources': files('core/base/system/strict_files_test.cc'), 'env': strict_files}}

@@ -369,6 +369,8 @@ const Command kRestore = {
                    .value = Value::directory}},
     .options = {text_option("at", "TIME", "such as 2027-01-31T14:30:00Z, or -10m for the past"),
                 number_option("commit", "the state after this commit"),
+                {.name = "partial",
+                 .help = "accept an earlier state if the archive may lack commits up to that time"},
                 text_option("collection", "NAME", "restore only this collection"),
                 text_option("as", "NAME", "its name in an existing database"),
                 {.name = "replace",

@@ -191,7 +191,7 @@ def _for_reopening(path: str, options: Mapping[str, Any]) -> dict[str, Any]:
     name = os.fsdecode(path)
     archive = options["archive"]
     return {**options, "path": _absolute_place(name), "key": key, "create": False,
-            "archive": archive and _absolute_place(archive)}
+            "archive": archive if archive in (None, "", "off") else _absolute_place(archive)}
 
 
 def _absolute_place(place: str) -> str:

@@ -58,6 +58,7 @@ class Database:
         low_priority: True: background work gives way to other threads.
         build_threads_max: Threads that build an index for `optimize()`. Default: one for each core.
         archive: A folder or "s3://bucket/folder" that gets all changes, so that any moment can be restored.
+            The database remembers it until you pass "off".
             As the `path`, such an address opens the archive for reading; see docs/archive.md.
     """
 

@@ -422,7 +422,7 @@ typedef struct grape_open_options {
     grape_state_fn on_state;
     uint64_t build_threads_max;   /* that build an index for `optimize`; default: one per core */
     grape_transport_fn transport; /* for a URL; called with log_ctx; NULL: libcurl */
-    const char* archive;          /* NULL: no continuous backup */
+    const char* archive;          /* NULL: as at the last opening; "off": none */
 } grape_open_options;
 
 #define GRAPE_OPEN_OPTIONS_INIT                                                                   \

@@ -14,6 +14,8 @@ namespace grape::base::system {
 
 // Needs no system call after the first use in a process.
 int process_id();
+// Empty if the system does not tell.
+std::string host_name();
 
 // For handles that a forked child must not share with its parent, such as locks and connections:
 // otherwise they stay in use until the child ends, even if the parent is killed. In a forked child,

@@ -127,6 +127,11 @@ int local_time_lag_minutes() {
     return static_cast<int>(lag_s / 60);
 }
 
+std::string host_name() {
+    std::array<char, 256> name = {};
+    return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "";
+}
+
 uint64_t wall_us() {
     return read_us(CLOCK_REALTIME);
 }

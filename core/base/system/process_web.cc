@@ -42,6 +42,10 @@ int process_id() {
     return 1;
 }
 
+std::string host_name() {
+    return {};
+}
+
 void keep_from_children(Handle) {}
 
 void forget_handle(Handle) {}

@@ -34,6 +34,12 @@ int process_id() {
     return static_cast<int>(GetCurrentProcessId());
 }
 
+std::string host_name() {
+    char name[MAX_COMPUTERNAME_LENGTH + 1] = {};
+    DWORD size = sizeof name;
+    return GetComputerNameA(name, &size) != 0 ? name : "";
+}
+
 // Windows has no fork(), and no handle of Grape can be inherited.
 void keep_from_children(Handle) {}
 

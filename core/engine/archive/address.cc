@@ -121,6 +121,9 @@ Result<bool> set_for_reader(const std::string& name, const std::string& value, u
     } else if (name == "commit") {
         out.wish.commit = amount_of(value, kPlain);
         if (!out.wish.commit) return Status::make_invalid("commit: must be a number");
+    } else if (name == "partial") {
+        if (value != "true") return Status::make_invalid("partial: must be true, or left out");
+        out.wish.accepts_less = true;
     } else if (name == "follow") {
         GRAPE_ASSIGN(out.follow_ms, duration_of(name, value));
     } else if (name == "cache" || name == "copy") {
@@ -133,11 +136,16 @@ Result<bool> set_for_reader(const std::string& name, const std::string& value, u
     return true;
 }
 
+void add_parameter(std::string& address, std::string_view parameter) {
+    address += base::cat(address.contains('?') ? '&' : '?', parameter);
+}
+
 Status read_parameters(std::string_view text, Address::Use use, uint64_t now_ms,
                        BucketSettings* bucket, Address& out) {
     const bool writes = use == Address::Use::write;
     for (std::set<std::string> seen; !text.empty();) {
-        std::string_view rest = base::take_until('&', text);
+        const std::string_view whole = base::take_until('&', text);
+        std::string_view rest = whole;
         if (rest.empty()) continue;
         const std::string name = rest::decode_percent(base::take_until('=', rest)),
                           value = rest::decode_percent(rest);
@@ -151,11 +159,12 @@ Status read_parameters(std::string_view text, Address::Use use, uint64_t now_ms,
         if (is_known.ok() && !*is_known && bucket != nullptr)
             is_known = set_for_bucket(name, value, *bucket);
         GRAPE_TRY(is_known.status());
+        if (name != "take_over") add_parameter(out.lasting, whole);
         if (*is_known) continue;
         return Status::make_invalid(
             "unknown parameter '", name, "'; allowed for ",
             writes ? "writing are interval, keep, disk, take_over"
-                   : "reading are at, commit, follow, cache, cache_size, copy",
+                   : "reading are at, commit, partial, follow, cache, cache_size, copy",
             bucket != nullptr ? ", endpoint, region, addressing, checksum" : "");
     }
     if (!out.wish.is_newest() && (out.follow_ms != 0 || !out.copy.empty()))
@@ -188,11 +197,13 @@ Status open_bucket(std::string_view place, BucketSettings settings, Address& out
         settings.endpoint =
             storage::objects::AwsAccount(settings.variables, {}, base::Clock::system())
                 .endpoint("S3");
+        if (!settings.endpoint.empty()) add_parameter(out.lasting, "endpoint=" + settings.endpoint);
     }
     const std::string url = http_client::with_scheme(settings.endpoint);
     if (url != settings.endpoint && url.starts_with("http:"))
         out.warning =
             base::cat("archive: the endpoint has no scheme, so ", url, " is used, without TLS");
+    out.identity = url.substr(0, url.find_last_not_of('/') + 1);
     GRAPE_ASSIGN(out.store, storage::objects::make_bucket_store(std::move(settings)));
     return {};
 }
@@ -203,6 +214,7 @@ Result<Address> read_address(std::string_view text, Address::Use use, uint64_t n
     const bool is_bucket = place.starts_with(kS3Scheme);
     if (place.starts_with(kWebMark) && place.contains("://")) place.remove_prefix(kWebMark.size());
     Address out;
+    out.lasting = place;
     BucketSettings bucket;
     GRAPE_TRY(read_parameters(text, use, now_ms, is_bucket ? &bucket : nullptr, out));
     if (is_bucket) {
@@ -217,7 +229,9 @@ Result<Address> read_address(std::string_view text, Address::Use use, uint64_t n
     } else {
         GRAPE_ASSIGN(out.folder, absolute_folder(std::string(place)));
         out.store = storage::objects::make_folder_store(out.folder);
+        out.lasting.replace(0, place.size(), out.folder);
     }
+    out.identity += out.store->address();
     return out;
 }
 
@@ -243,6 +257,15 @@ void Address::take_permissions_of(const base::Path& source) {
     base::restrict_permissions(top / storage::archive::kHeadName);
 }
 
+storage::objects::Stop within_opening(const Address& address) {
+    constexpr uint64_t kWaitUs = 2'000'000;
+    const base::Clock& clock = base::Clock::system();
+    return [&clock, end_us = clock.monotonic_us() + kWaitUs, place = address.store->address()] {
+        return clock.monotonic_us() < end_us ? Status()
+                                             : Status::make_io(place, ": no answer in time");
+    };
+}
+
 bool names_archive(std::string_view path) {
     if (path.starts_with(kS3Scheme) || path.starts_with("archive+http://") ||
         path.starts_with("archive+https://"))
@@ -254,7 +277,7 @@ bool names_archive(std::string_view path) {
     while (!rest.empty() && !has_parameter) {
         const std::string_view each = base::take_until('&', rest);
         for (const char* const name :
-             {"at=", "commit=", "follow=", "cache=", "cache_size=", "copy="})
+             {"at=", "commit=", "partial=", "follow=", "cache=", "cache_size=", "copy="})
             has_parameter = has_parameter || each.starts_with(name);
     }
     return !place.empty() &&

@@ -26,6 +26,8 @@ struct Address {
     std::string folder;   // absolute; empty unless the store is one
     std::string warning;  // for the log of a writer; usually empty
     // For writing.
+    std::string identity;  // equal for addresses of the same archive
+    std::string lasting;   // for later openings: with the endpoint, and without `take_over`
     uint64_t interval_ms = 1000;
     uint64_t keep_ms = 0;         // 0: as before
     uint64_t disk_bytes_max = 0;  // 0: no file leaves the disk
@@ -41,6 +43,9 @@ struct Address {
     // Keeps an archive in a folder from being more open than the directory that is sent to it.
     void take_permissions_of(const base::Path& source);
 };
+
+// Ends requests after the time for which an opening waits for an archive that has worked before.
+storage::objects::Stop within_opening(const Address& address);
 
 // Whether a path that is to be opened names an archive, and not a database.
 bool names_archive(std::string_view path);

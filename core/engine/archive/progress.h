@@ -19,7 +19,12 @@ struct Progress {
     uint64_t far_bytes = 0;  // of the files that have left the disk
     base::Status failure;    // of the last attempt
     bool is_refused = false;
+    base::Status trouble;          // damage, or a failure to delete or to check objects
+    bool has_lost_newest = false;  // no moment with the newest commit can be restored
+    bool is_dormant = false;       // it will be contacted at the first write
+    bool is_unused = false;        // the database refuses writes, because it lacks the address
 
+    const base::Status& problem() const { return failure.ok() ? trouble : failure; }
     // Whether the writer cannot continue this archive, even if the store works.
     bool is_over() const { return is_refused || failure.detail() == base::Detail::database; }
 };

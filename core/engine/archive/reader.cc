@@ -1,7 +1,10 @@
 #include "core/engine/archive/reader.h"
 
+#include <thread>
+
 #include "core/base/system/machine.h"
 #include "storage/archive/archived_files.h"
+#include "storage/archive/moments.h"
 #include "storage/blobs/blob_disk.h"
 
 namespace grape::engine::archive {
@@ -91,8 +94,30 @@ Result<View> Reader::view_of(const stored::Head& head) {
                 address_.copy};
 }
 
+// If the wanted time has just passed, a writer that is open is about to confirm it.
+Result<stored::StoredHead> Reader::await_head() const {
+    constexpr uint64_t kSlackMs = 3000;
+    const stored::Wish& wish = address_.wish;
+    const base::Clock& clock = base::Clock::system();
+    const uint64_t begin_us = clock.monotonic_us();
+    for (;;) {
+        GRAPE_ASSIGN(stored::StoredHead newest, stored::read_head(*address_.store, stop_));
+        if (wish.commit || wish.accepts_less ||
+            wish.wall_ms.value_or(0) <= stored::complete_until_ms(newest.head))
+            return newest;
+        const stored::Outline& outline = newest.head.period.outline;
+        const uint64_t pause_ms =
+            stored::mark_pause_ms(outline.end_ms() - outline.last.wall_ms) + kSlackMs;
+        if (wish.wall_ms > clock.wall_ms() + kSlackMs ||
+            clock.wall_ms() > outline.end_ms() + pause_ms ||
+            clock.monotonic_us() > begin_us + 1000 * pause_ms)
+            return newest;
+        std::this_thread::sleep_for(std::chrono::milliseconds(250));
+    }
+}
+
 Result<std::optional<View>> Reader::next() {
-    GRAPE_ASSIGN(const stored::StoredHead newest, stored::read_head(*address_.store, stop_));
+    GRAPE_ASSIGN(const stored::StoredHead newest, await_head());
     const stored::Period& period = newest.head.period;
     found_ = !period.changes.empty()  ? period.changes.back().object.tag
              : !period.tables.empty() ? period.tables.front().object.tag

@@ -39,6 +39,7 @@ class Reader {
     base::Status trim() { return mirror_ == nullptr ? base::Status() : mirror_->trim(); }
 
   private:
+    base::Result<storage::archive::StoredHead> await_head() const;
     base::Status find_keys(const storage::archive::Head& head);
     base::Result<View> view_of(const storage::archive::Head& head);
 

@@ -427,7 +427,8 @@ void Recovery::build_state() {
             if (services->on_load) services->on_load(number, loaded);
         };
         auto lazy_shard = std::make_shared<snapshot::LazyShard>(
-            std::move(load), floor_of_inputs(*shard.inputs), std::move(on_load));
+            std::move(load), floor_of_inputs(*shard.inputs), std::move(on_load),
+            services_.take_far_failure != nullptr);
         database.names.put({shard.collection->name(), key.collection, false}, writer);
         database.put({shard.collection, std::move(lazy_shard)}, writer);
     }

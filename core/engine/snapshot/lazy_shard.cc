@@ -33,7 +33,7 @@ Result<std::shared_ptr<const ShardState>> LazyShard::get() const {
     if (auto state = loaded()) return state;
     const base::MutexLock loading(load_mutex_);
     if (auto state = loaded()) return state;
-    GRAPE_TRY(damage_);
+    if (!is_far_) GRAPE_TRY(damage_);
     Result<std::shared_ptr<const ShardState>> made = loader_();
     if (!made.ok()) {
         // Remember corruption, because retrying cannot fix it. Other errors may be temporary.
@@ -41,6 +41,7 @@ Result<std::shared_ptr<const ShardState>> LazyShard::get() const {
         return made.status();
     }
     loader_ = nullptr;
+    damage_ = {};
     {
         const base::MutexLock lock(mutex_);
         loaded_ = *made;

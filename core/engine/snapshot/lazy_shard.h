@@ -1,6 +1,6 @@
 // LazyShard: a shard in a snapshot, loaded at its first use. Snapshots with the same state of the
 // shard share one LazyShard, so the shard is loaded only once. If it turns out to be corrupt, every
-// later get() fails with the same error.
+// later get() fails with the same error, unless its files can be in an archive.
 // Thread-safe.
 #pragma once
 
@@ -20,9 +20,13 @@ class LazyShard {
     explicit LazyShard(std::shared_ptr<const ShardState> loaded) : loaded_(std::move(loaded)) {}
     using Loader = std::function<base::Result<std::shared_ptr<const ShardState>>()>;
     using OnLoad = std::function<void(const ShardState&)>;
-    // `on_load` is called once, on the thread that loaded the shard.
-    LazyShard(Loader loader, uint64_t floor, OnLoad on_load)
-        : loader_(std::move(loader)), on_load_(std::move(on_load)), floor_(floor) {}
+    // `on_load` is called once, on the thread that loaded the shard. With `is_far`, a missing
+    // object may still arrive.
+    LazyShard(Loader loader, uint64_t floor, OnLoad on_load, bool is_far = false)
+        : loader_(std::move(loader)),
+          on_load_(std::move(on_load)),
+          floor_(floor),
+          is_far_(is_far) {}
 
     base::Result<std::shared_ptr<const ShardState>> get() const;
     // Returns null if the shard is not loaded yet.
@@ -40,6 +44,7 @@ class LazyShard {
     mutable base::Mutex mutex_;
     mutable std::shared_ptr<const ShardState> loaded_ GRAPE_GUARDED_BY(mutex_);
     const uint64_t floor_ = UINT64_MAX;  // used until the shard is loaded
+    const bool is_far_ = false;
 };
 
 }  // namespace grape::engine::snapshot

@@ -40,7 +40,7 @@ void add_progress(Progress& sum, const std::optional<engine::Health>& part) {
     if (!part || !part->archive) return;
     sum.lag_ms = std::max(sum.lag_ms, part->archive->lag_ms);
     sum.sent_bytes += part->archive->sent_bytes;
-    if (sum.failure.ok()) sum.failure = part->archive->failure;
+    if (sum.failure.ok()) sum.failure = part->archive->problem();
 }
 
 // Returns the payloads of the list, by their ids.

@@ -208,7 +208,7 @@ Status set_database_aside(const Options& options) {
     if (!base::exists(aside)) GRAPE_TRY(storage::directory::check_key(bound, options.key));
     GRAPE_TRY(base::make_directory(aside, nullptr));
     for (const char* name :
-         {"store", "files", "KEYS", "DELAY", "RESERVE", "GRAPE.upgrade", "GRAPE"}) {
+         {"store", "files", "KEYS", "ARCHIVE", "DELAY", "RESERVE", "GRAPE.upgrade", "GRAPE"}) {
         if (!base::exists(directory / name)) continue;
         GRAPE_TRY(base::rename_directory(directory / name, aside / name));
         GRAPE_TRY(base::sync_directory(aside, nullptr));

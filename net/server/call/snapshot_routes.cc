@@ -73,6 +73,7 @@ struct SnapshotCall {
     Services& services;
     const rest::Match& match;
     const std::atomic<bool>* const cancelled;  // may be null
+    const std::string_view key = {};
     const snapshots::Subject subject = subject_of(services, match);
     const std::string collection = snapshots::collection_of(subject);
     const std::optional<uint64_t> shard_id = shard_of(match);
@@ -122,7 +123,7 @@ struct SnapshotCall {
         return reply_true(services.snapshots.restore(
             target_of(services, collection, shard_id),
             {collection, source, checksum, check, rest::parameter(match.query, "from_collection"),
-             std::move(archive)}));
+             std::move(archive), key}));
     }
 };
 
@@ -210,7 +211,10 @@ Result<Recovery> read_recovery(std::string_view text) {
 // Only the moment is taken from the client, so it cannot make the server contact another store.
 HttpReply recover_from_archive(const SnapshotCall& call, const std::string& location) {
     using engine::archive::Address;
-    const std::string& own = call.services.settings.archive;
+    std::string own = call.services.settings.archive;
+    // The database may remember it.
+    if (const auto health = call.services.database->health(); health.ok() && health->archive)
+        own = health->archive->option;
     const Result<Address> given = Address::read(location, Address::Use::read,
                                                 base::Clock::system().wall_ms()),
                           allowed = Address::read(own, Address::Use::read, 0);
@@ -224,6 +228,7 @@ HttpReply recover_from_archive(const SnapshotCall& call, const std::string& loca
             Status::make_invalid("location: an archive restores only whole collections"));
     std::string moment = own + (own.find('?') == own.npos ? '?' : '&');
     if (given->wish.wall_ms) moment += base::cat("at=", base::time_text(*given->wish.wall_ms), '&');
+    if (given->wish.accepts_less) moment += "partial=true&";
     if (given->wish.commit) moment += base::cat("commit=", *given->wish.commit);
     engine::OpenOptions source;
     source.path = base::Path(moment).read_only();
@@ -323,8 +328,8 @@ Status check_snapshots_allowed(const Services& services, const access::Rights& r
 }
 
 HttpReply run_snapshot_route(Services& services, const rest::Match& match, std::string_view body,
-                             const std::atomic<bool>* cancelled) {
-    const SnapshotCall call{services, match, cancelled};
+                             const std::atomic<bool>* cancelled, std::string_view key) {
+    const SnapshotCall call{services, match, cancelled, key};
     const Status named = call.check_subject();
     return named.ok() ? handler_of(match)(call, body) : call.reply(named);
 }

@@ -14,9 +14,11 @@ bool changes_snapshots(const rest::Match& match);
 // Applies `allow_snapshots` of strict mode. It takes any route, and may block.
 base::Status check_snapshots_allowed(const Services& services, const access::Rights& rights,
                                      const rest::Match& match);
-// A restore ends if `cancelled` is set; it may be null.
+// A restore ends if `cancelled` is set; it may be null. Of restores with the same `key`, only one
+// is applied.
 rest::HttpReply run_snapshot_route(Services& services, const rest::Match& match,
-                                   std::string_view body, const std::atomic<bool>* cancelled);
+                                   std::string_view body, const std::atomic<bool>* cancelled,
+                                   std::string_view key = {});
 // Restores the snapshot in the form that `read` returns.
 rest::HttpReply recover_from_upload(Services& services, const rest::Match& match,
                                     std::string_view content_type, const snapshots::ReadBody& read,

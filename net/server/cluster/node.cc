@@ -7,6 +7,7 @@
 #include <new>
 
 #include "core/base/split.h"
+#include "core/engine/archive/binding.h"
 #include "core/request/bm25_options.h"
 #include "net/cluster/gateway/archive_keeper.h"
 #include "net/cluster/gateway/copies.h"
@@ -43,7 +44,7 @@ net::cluster::host::Options options_of(const settings::Settings& settings,
     out.directory = call::storage_directory(settings);
     out.token = settings.cluster_token;
     out.key = settings.encryption_key;
-    out.archive = settings.archive;
+    if (settings.archive != engine::archive::kOff) out.archive = settings.archive;
     out.other_token = settings.alternative_token;
     out.other_key = settings.alternative_encryption_key;
     out.host = settings.peer_host;

@@ -28,7 +28,7 @@ const Setting kSettings[] = {
     {"storage.snapshots_path", Text{&Settings::snapshots_path},
      "the directory for snapshots; default: that of the database with -snapshots"},
     {"storage.archive", Text{&Settings::archive, Text::Form::address},
-     "a folder or s3://BUCKET/FOLDER that gets all changes; default: GRAPE_ARCHIVE",
+     "a folder or s3://BUCKET/FOLDER that gets all changes, or off; default: GRAPE_ARCHIVE",
      Role::protection},
     {"storage.encryption_key", Text{&Settings::encryption_key, Text::Form::secret},
      "encrypts the database and its snapshots: passphrase:TEXT, file:PATH or pkcs11:...",

@@ -41,8 +41,10 @@ class BucketShelf final : public Shelf {
         const std::string checksum_key = base::cat(folder, name, kChecksumSuffix);
         GRAPE_ASSIGN(const base::File file,
                      base::File::open(archive, base::File::Mode::read, nullptr));
+        GRAPE_ASSIGN(const uint64_t size_bytes, file.size());
         GRAPE_TRY(bucket->put(checksum_key, checksum, never_));
         const auto upload = bucket->upload(folder + name, never_);
+        upload->expect(size_bytes);
         base::Status sent =
             read_parts(file, [&upload](std::string_view part) { return upload->append(part); });
         if (sent.ok()) sent = upload->finish();

@@ -131,20 +131,28 @@ Status Store::restore(const WithDatabase& with_database, const Restore& restore)
     const Counted turn(restoring_);
     if (turn.earlier() != 0)
         return Status::make_busy("another snapshot is being restored; try again");
-    return with_database([&](engine::Database& database) {
-        if (engine::OpenOptions source = restore.archive; !source.path.empty()) {
-            source.key = key_;
-            source.memory_bytes_max = memory_bytes_max_;
-            source.sizes.reply_bytes_max = kPageBytesMax;
-            return database.restore_collection(
-                source, {restore.from.empty() ? restore.collection : restore.from,
-                         restore.collection, [&] { return check_restore(restore); }});
-        }
-        return unpack(restore, [&](engine::Database& snapshot) -> Status {
-            GRAPE_ASSIGN(const std::string from, choose_collection(snapshot, restore));
-            return database.restore_collection(
-                snapshot, {from, restore.collection, [&] { return check_restore(restore); }});
-        });
+    if (std::ranges::count(restored_keys_, restore.key) != 0) return {};
+    GRAPE_TRY(
+        with_database([&](engine::Database& target) { return restore_into(target, restore); }));
+    constexpr size_t kKeysMax = 1000;
+    if (!restore.key.empty()) restored_keys_.emplace_back(restore.key);
+    if (restored_keys_.size() > kKeysMax) restored_keys_.pop_front();
+    return {};
+}
+
+Status Store::restore_into(engine::Database& database, const Restore& restore) const {
+    if (engine::OpenOptions source = restore.archive; !source.path.empty()) {
+        source.key = key_;
+        source.memory_bytes_max = memory_bytes_max_;
+        source.sizes.reply_bytes_max = kPageBytesMax;
+        return database.restore_collection(
+            source, {restore.from.empty() ? restore.collection : restore.from, restore.collection,
+                     [&] { return check_restore(restore); }});
+    }
+    return unpack(restore, [&](engine::Database& snapshot) -> Status {
+        GRAPE_ASSIGN(const std::string from, choose_collection(snapshot, restore));
+        return database.restore_collection(
+            snapshot, {from, restore.collection, [&] { return check_restore(restore); }});
     });
 }
 

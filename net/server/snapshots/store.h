@@ -9,6 +9,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <string>
@@ -74,6 +75,8 @@ class Store {
             {};  // a collection of the snapshot; empty: its only one, or `collection`
         // Unless its path is empty, this is opened instead of `source`, with the key of the server.
         engine::OpenOptions archive = {};
+        // Unless it is empty, a restore with the key of a recent one succeeds and does nothing.
+        std::string_view key = {};
     };
     // Creates or replaces a collection from a snapshot. Returns Code::busy while another one is
     // being restored.
@@ -106,6 +109,7 @@ class Store {
     base::Result<Description> find(const std::string& folder, std::string_view name) const;
     base::Result<Description> shelve(const std::string& copy, const std::string& archive,
                                      const Subject& subject) const;
+    base::Status restore_into(engine::Database& database, const Restore& restore) const;
     base::Status check_restore(const Restore& restore, uint64_t bytes = 0) const;
     // Calls `use` with the database in the snapshot.
     base::Status unpack(const Restore& restore, const UseDatabase& use) const;
@@ -118,6 +122,7 @@ class Store {
     std::atomic<bool> is_stopped_ = false;
     std::atomic<uint32_t> creating_ = 0, restoring_ = 0;  // with the calls that wait
     std::atomic<uint64_t> created_wall_ms_ = 0;
+    std::deque<std::string> restored_keys_;  // used by the restore that has the turn
     base::Mutex create_mutex_;
     mutable base::Mutex counts_mutex_;
     std::map<std::string, Counts> counts_ GRAPE_GUARDED_BY(counts_mutex_);

@@ -32,7 +32,7 @@ std::string chosen_moment(const syntax::Arguments& arguments) {
     for (const char* const name : {"at", "commit"}) {
         if (arguments.has(name)) address = with_parameter(address, name, arguments.text(name));
     }
-    return address;
+    return arguments.has("partial") ? with_parameter(address, "partial", "true") : address;
 }
 
 base::system::Name name_of(const std::string& path) {
@@ -322,6 +322,10 @@ support::Exit run_archive(const syntax::Arguments& arguments, support::Output& o
                 rows.back().push_back(shard_name(report, span["shard"].number()));
         }
         out.table(rows);
+        if (const auto until = report.find("until")) {
+            out.line(support::cat(report["closed"].boolean() ? "closed at " : "complete until ",
+                                  until->text()));
+        }
     }
     return problems.empty() ? support::Exit::ok : support::Exit::damaged;
 }

@@ -53,7 +53,7 @@ void optimize(Session& session, const std::string& collection, bool shown) {
 }
 
 support::Exit run_optimize(const syntax::Arguments& arguments, support::Output& out) {
-    Session session(arguments, requests::Access::read);
+    Session session(arguments, requests::Access::maintain);
     const std::string collection = arguments.text("COLLECTION");
     const auto began = std::chrono::steady_clock::now();
     build_indexes(session, collection, !out.json() && !arguments.has("quiet"));
@@ -74,7 +74,7 @@ support::Exit run_optimize(const syntax::Arguments& arguments, support::Output& 
 }
 
 support::Exit run_erase_deleted(const syntax::Arguments& arguments, support::Output& out) {
-    Session session(arguments, requests::Access::read);
+    Session session(arguments, requests::Access::maintain);
     session.request("{\"erase_deleted\":{}}");
     session.close();
     out.line(out.json() ? "{\"erased\":true}" : "no file contains deleted payloads or vectors");

@@ -57,9 +57,11 @@ void read_top_file(const std::string& directory, const std::string& name,
         file.problem = storage::crypto::verify_keys_file(directory).message();
     } else if (name == "RESERVE") {
         file.kind = "reserve";
+    } else if (name == "ARCHIVE") {
+        file.kind = "archive";
     } else if (name == "DELAY") {
         file.kind = "delay";
-    } else if (name.starts_with("GRAPE.tmp.") || name == "KEYS.tmp") {
+    } else if (name.starts_with("GRAPE.tmp.") || name == "KEYS.tmp" || name == "ARCHIVE.tmp") {
         file.kind = "leftover";
     }
 }

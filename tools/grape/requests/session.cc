@@ -40,7 +40,7 @@ void refuse_other_names_of_key() {
 Database open(const syntax::Arguments& arguments, Access access) {
     OpenOptions options;
     options.create_if_missing = access == Access::create;
-    options.background = access != Access::read;
+    options.background = access == Access::write || access == Access::create;
     options.shared = true;
     options.read_only = arguments.has("read-only");
     options.key = database_key();
@@ -54,7 +54,7 @@ Database open(const syntax::Arguments& arguments, Access access) {
     };
     Result<Database> opened = Database::open(arguments.text("DATABASE"), options);
     // Reads need the archive only if files have left the disk. They must not become its writer.
-    if (!opened && opened.error().reason == "archive_required") {
+    if (!opened && opened.error().reason == "archive_required" && access == Access::read) {
         options.archive = base::system::command::variable("GRAPE_ARCHIVE").value_or("");
         options.read_only = true;
         if (!options.archive.empty()) opened = Database::open(arguments.text("DATABASE"), options);

@@ -32,9 +32,10 @@ std::string database_name(const syntax::Arguments& arguments);
 std::string database_directory(const syntax::Arguments& arguments);
 
 enum class Access {
-    read,    // existing database; no background work
-    write,   // existing database
-    create,  // created if missing
+    read,      // existing database; no background work
+    maintain,  // the same, but its archive gets the changes
+    write,     // existing database
+    create,    // created if missing
 };
 
 class Session {

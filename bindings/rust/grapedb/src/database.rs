@@ -72,7 +72,8 @@ pub struct Options {
     /// Threads that build an index for `optimize()`. Default: 0, one for each core.
     pub build_threads_max: u32,
     /// A folder or `s3://bucket/folder` that gets all changes, so that any moment can be restored.
-    /// As the path, such an address opens the archive for reading; see docs/archive.md. Default: none.
+    /// As the path, such an address opens the archive for reading; see docs/archive.md.
+    /// Default: that of the last opening; `"off"` ends it.
     pub archive: Option<String>,
 }
 

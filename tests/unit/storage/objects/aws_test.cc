@@ -5,6 +5,7 @@
 
 #include "core/base/datetime.h"
 #include "storage/objects/digests.h"
+#include "storage/objects/http_store.h"
 
 namespace grape::storage::objects {
 namespace {
@@ -41,6 +42,29 @@ TEST(Aws, signs_like_the_published_example) {
     ASSERT_TRUE(sign(parts, keys, "us-east-1", 1'369'353'600'000).ok());
     EXPECT_TRUE(parts.headers["authorization"].ends_with(
         "Signature=f0e8bdb87c964420e857bd35b5d6ed310bd44f0170aba48dd91039c6036bdb41"));
+}
+
+TEST(Aws, hosts_follow_the_region) {
+    EXPECT_EQ(amazon_url("sts", ""), "https://sts.amazonaws.com");
+    EXPECT_EQ(amazon_url("sts", "cn-north-1"), "https://sts.cn-north-1.amazonaws.com.cn");
+    EXPECT_EQ(amazon_url("s3", "eusc-de-east-1"), "https://s3.eusc-de-east-1.amazonaws.eu");
+}
+
+// This only compares texts, and sends nothing.
+TEST(Aws, the_token_of_a_container_stays_on_its_machine_unless_it_has_tls) {
+    for (const char* const url : {"http://127.0.0.1:80/a", "http://[::1]/", "https://a.invalid/"})
+        EXPECT_EQ(*container_url("", url), url);
+    for (const char* const url :
+         {"http://a.invalid/", "http://127.0.0.1@a.invalid/", "file:///a", "127.0.0.1/a"})
+        EXPECT_FALSE(container_url("", url).ok()) << url;
+    EXPECT_TRUE(container_url("/v2/a", "https://a.invalid/")->ends_with(".2/v2/a"));
+    EXPECT_FALSE(container_url("@a.invalid/", "").ok());
+}
+
+TEST(Aws, an_upload_has_at_most_ten_thousand_equal_parts) {
+    EXPECT_EQ(part_bytes_for(20'000'000'000), 8U << 20);
+    for (uint64_t bytes = 1; bytes < 5'000'000'000'000; bytes += bytes / 7 + 1)
+        ASSERT_LE(bytes, 10'000 * uint64_t{part_bytes_for(bytes)});
 }
 
 TEST(Aws, times_are_read_as_they_are_written) {
