@@ -2,6 +2,7 @@
 // table. The first byte of a table's input is the size of its one block, and the rest its index.
 #include "core/base/checksum.h"
 #include "fuzz/target.h"
+#include "storage/archive/last_writes.h"
 #include "storage/archive/state.h"
 #include "storage/objects/xml.h"
 
@@ -51,8 +52,16 @@ void read_as_head(std::string_view input) {
     base::append_le(bytes, base::checksum(bytes));
     const base::Result<Head> head = decode_head(bytes);
     if (!head.ok()) return;
+    static_cast<void>(head->lifetime.cutoff(head->keep_ms));
     const std::string again = encode_head(*head), name = head->period.outline.name();
     fuzz_check(encode_head(*decode_head(again)) == again && Outline::of_name(name)->name() == name);
+}
+
+void read_as_last_writes(std::string_view input) {
+    std::string bytes = base::cat(encode_last_writes({}).substr(0, 8), input);
+    base::append_le(bytes, base::checksum(bytes));
+    const std::string again = encode_last_writes(decode_last_writes(bytes));
+    fuzz_check(encode_last_writes(decode_last_writes(again)) == again);
 }
 
 void read_state(std::string stored, const Period& period) {
@@ -99,6 +108,7 @@ GRAPE_FUZZ_TARGET(archive)(const uint8_t* data, size_t size) {
     namespace archive = grape::storage::archive;
     const std::string_view input(reinterpret_cast<const char*>(data), size);
     archive::read_as_head(input);
+    archive::read_as_last_writes(input);
     archive::read_as_changes(input);
     archive::read_as_table(input);
     static_cast<void>(archive::Object::of_name(input));

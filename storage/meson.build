@@ -21,7 +21,8 @@ storage_env_sources = files(
 )
 storage_archive_sources = files(
   'archive/archived_files.cc', 'archive/audit.cc', 'archive/expiry.cc', 'archive/fetcher.cc', 'archive/file_sender.cc',
-  'archive/format.cc', 'archive/history.cc', 'archive/journal.cc', 'archive/lifetime.cc', 'archive/mirror.cc',
+  'archive/format.cc', 'archive/history.cc', 'archive/journal.cc', 'archive/last_writes.cc', 'archive/lifetime.cc',
+  'archive/mirror.cc',
   'archive/moments.cc', 'archive/ownership.cc', 'archive/range_cache.cc', 'archive/shipper.cc', 'archive/state.cc',
   'archive/table.cc', 'archive/tier.cc', 'archive/verify.cc', 'objects/aws.cc', 'objects/digests.cc',
   'objects/exchange.cc', 'objects/folder_store.cc', 'objects/http_store.cc', 'objects/issuer.cc',

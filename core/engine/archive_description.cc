@@ -46,7 +46,8 @@ Status add_verified(const Address& address, const stored::Head& head, const std:
 // `verified` is null unless the objects should be checked.
 Status describe_database(const Address& given, const std::string& user_key, JsonWriter& out,
                          stored::Verified* verified) {
-    GRAPE_ASSIGN(const stored::StoredHead newest, stored::read_head(*given.store, {}));
+    GRAPE_ASSIGN(const stored::StoredHead newest,
+                 stored::read_head_for(given.wish, *given.store, {}));
     const stored::Head& head = newest.head;
     Result<std::vector<stored::Outline>> all = stored::list_periods(*given.store, head, {});
     if (all.status().code() == base::Code::unsupported) all = std::vector{head.period.outline};
@@ -86,11 +87,21 @@ Status describe_collections(ClusterArchive& archive, const std::string& user_key
     return {};
 }
 
+Status describe_former(const Address& given, JsonWriter& out) {
+    const Result<stored::StoredHead> former = stored::read_former_head(*given.store, {});
+    if (former.status().code() == base::Code::not_found) return {};
+    GRAPE_TRY(former.status());
+    GRAPE_ASSIGN(const auto periods, stored::list_periods(*given.store, former->head, {}));
+    for (const stored::Span& each : stored::spans_of(periods)) write_span(out, each);
+    return {};
+}
+
 Status describe_cluster(ClusterArchive& archive, const std::string& user_key, JsonWriter& out,
                         stored::Verified* verified) {
     bool is_encrypted = false;
     uint64_t newest_ms = 0;
     out.key("cluster").value(true).key("spans").begin_array();
+    GRAPE_TRY(describe_former(archive.address(), out));
     for (const uint64_t shard : archive.shards()) {
         GRAPE_ASSIGN(const auto parts, archive.parts_of(shard));
         for (const ClusterArchive::Part& part : parts) {
@@ -115,7 +126,8 @@ Status describe_cluster(ClusterArchive& archive, const std::string& user_key, Js
 
 Result<std::string> describe(const std::string& address, const std::string& user_key,
                              bool verifies) {
-    GRAPE_ASSIGN(const Address given, Address::read(address, Address::Use::read, 0));
+    GRAPE_ASSIGN(const Address given,
+                 Address::read(address, Address::Use::read, base::Clock::system().wall_ms()));
     GRAPE_ASSIGN(std::optional<ClusterArchive> cluster, ClusterArchive::open(address));
     std::string json;
     JsonWriter out(json);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <set>
+#include <thread>
 
 #include "core/base/datetime.h"
 #include "core/base/random.h"
@@ -35,8 +36,9 @@ std::optional<uint64_t> shard_of_part(std::string_view name) {
 // A cache or a copy has room for one archive, and each shard has its own moment.
 bool is_for_parts(std::string_view parameter) {
     const std::string name = rest::decode_percent(base::take_until('=', parameter));
-    return std::ranges::none_of(std::array{"", "at", "follow", "cache", "cache_size", "copy"},
-                                [&name](const char* each) { return name == each; });
+    return std::ranges::none_of(
+        std::array{"", "at", "partial", "follow", "cache", "cache_size", "copy"},
+        [&name](const char* each) { return name == each; });
 }
 
 }  // namespace
@@ -70,6 +72,9 @@ Result<std::optional<ClusterArchive>> ClusterArchive::open(const std::string& ad
     if (head.status().code() == base::Code::not_found) return stored::missing_archive(store);
     GRAPE_TRY(head.status());
     if (!stored::decode_cluster_head(head->bytes)) return std::optional<ClusterArchive>();
+    const Status former = stored::read_former_head_for(out.given_.wish, store, out.stop_).status();
+    if (former.ok()) return std::optional<ClusterArchive>();
+    if (former.code() != base::Code::not_found) return former;
     if (out.given_.wish.commit)
         return Status::make_invalid("commit: each shard of a cluster has its own; name a time");
     const auto take = [&out](const storage::objects::Listed& listed) {
@@ -113,6 +118,15 @@ Result<std::span<const ClusterArchive::Part>> ClusterArchive::parts_of(uint64_t 
     return std::span<const Part>(parts_[shard] = std::move(parts));
 }
 
+Result<stored::Moment> ClusterArchive::moment_in(const Part& part, const stored::Wish& wish,
+                                                 const std::string& key) const {
+    GRAPE_ASSIGN(const auto keys, stored::unseal(part.head, part.name, key));
+    const auto fetcher = std::make_shared<stored::Fetcher>(part.store.store, nullptr, stop_);
+    GRAPE_ASSIGN(const stored::Found found,
+                 stored::find_state(fetcher, part.head, wish, stored::store_key_of(keys), stop_));
+    return found.state->moment();
+}
+
 // The commits of a shard are the entries of its log, so its parts can be compared by them. Each
 // part of the list begins anew.
 Result<std::optional<ClusterArchive::Choice>> ClusterArchive::choose(uint64_t shard,
@@ -122,30 +136,36 @@ Result<std::optional<ClusterArchive::Choice>> ClusterArchive::choose(uint64_t sh
     GRAPE_ASSIGN(const std::span<const Part> parts, parts_of(shard));
     std::optional<Choice> best;
     std::optional<stored::Moment> next;
-    bool is_covered = false;
+    bool is_covered = false, is_doubtful = false;
     for (const Part& part : parts) {
         const auto later = std::ranges::find_if(
             part.spans, [wall_ms](const auto& each) { return each.first.wall_ms > wall_ms; });
         if (later != part.spans.end() && (!next || later->first.wall_ms < next->wall_ms))
             next = later->first;
-        if (later == part.spans.begin()) continue;
-        stored::Moment moment = std::prev(later)->last;
-        if (moment.wall_ms > wall_ms) {
-            is_covered = true;
-            GRAPE_ASSIGN(const auto keys, stored::unseal(part.head, part.name, key));
-            const auto fetcher =
-                std::make_shared<stored::Fetcher>(part.store.store, nullptr, stop_);
-            GRAPE_ASSIGN(const stored::Found found,
-                         stored::find_state(fetcher, part.head, {.wall_ms = wall_ms},
-                                            stored::store_key_of(keys), stop_));
-            moment = found.state->moment();
+        const auto has_begun = [wall_ms](const auto& each) {
+            return each.first.wall_ms <= wall_ms;
+        };
+        if (std::ranges::none_of(part.spans, has_begun)) continue;
+        const auto is_set_back = [](const auto& one, const auto& two) {
+            return two.first.wall_ms < one.last.wall_ms;
+        };
+        const bool ascends =
+            std::ranges::adjacent_find(part.spans, is_set_back) == part.spans.end();
+        stored::Moment moment = (ascends ? *std::prev(later) : part.spans.back()).last;
+        if (wall_ms != UINT64_MAX && (!ascends || moment.wall_ms > wall_ms)) {
+            Result<stored::Moment> found = moment_in(part, {.wall_ms = wall_ms}, key);
+            is_covered = is_covered || found.ok();
+            if (found.status().code() == base::Code::not_found)
+                found = moment_in(part, {.wall_ms = wall_ms, .accepts_less = true}, key);
+            GRAPE_ASSIGN(moment, found);
+            is_doubtful = is_doubtful || !ascends;
         }
         if (!best || moment.*rank > best->moment.*rank)
             best = {cat(part.address, "commit=", moment.commit), moment};
     }
     if (best && next && !is_covered && next->commit > best->moment.commit)
         best->gap_until_ms = next->wall_ms;
-    if (best) best->is_last = !next && !is_covered;
+    if (best) best->is_last = (!next || is_doubtful) && !is_covered;
     return best;
 }
 
@@ -177,29 +197,50 @@ Result<std::optional<ClusterArchive::List>> ClusterArchive::read_list(uint64_t w
     return std::optional(std::move(out));
 }
 
+Status ClusterArchive::Collection::check_complete() const {
+    constexpr std::string_view kAdvice = "; accept less with `partial`";
+    if (!warnings.empty()) return Status::make_not_found(warnings.front(), kAdvice);
+    if (!ends_ms) return {};
+    return Status::make_not_found("'", name, "' is complete only until ", base::time_text(*ends_ms),
+                                  kAdvice);
+}
+
+// A part cannot tell an idle shard from a failed sender, but the leaders of the shard can.
+void ClusterArchive::judge(uint64_t shard, const Choice& chosen, Collection& out) const {
+    uint64_t until_ms = chosen.moment.wall_ms;
+    bool is_overdue = false;
+    for (const stored::LastWrites& node : last_writes_) {
+        const auto found = node.shards.find(shard);
+        if (found == node.shards.end()) continue;
+        const stored::LastWrite& last = found->second;
+        if (last.index <= chosen.moment.commit)
+            until_ms = std::max(until_ms, last.is_final ? UINT64_MAX : last.until_ms);
+        is_overdue = is_overdue || last.overdue_index > chosen.moment.commit;
+    }
+    const std::string start = cat("a shard of '", out.name, "' ");
+    if (!given_.wish.wall_ms && is_overdue)
+        out.warnings.push_back(cat(start, "lacks its writes after ", base::time_text(until_ms)));
+    if (given_.wish.wall_ms.value_or(0) <= until_ms) return;
+    if (chosen.is_last) out.ends_ms = std::min(until_ms, out.ends_ms.value_or(UINT64_MAX));
+    if (!chosen.gap_until_ms) return;
+    out.warnings.push_back(cat(start, "has no moment between ", base::time_text(until_ms), " and ",
+                               base::time_text(*chosen.gap_until_ms)));
+}
+
 Status ClusterArchive::find_moments(Collection& out, const std::string& key) {
-    std::vector<std::string> moments, warnings;
-    std::optional<uint64_t> ends_ms;
+    Collection found = {out.name, out.record, {}};
     for (const JsonValue& shard : std::as_const(out.record).find("shards")->items()) {
         GRAPE_ASSIGN(const auto chosen, choose(shard.as_unsigned(), wanted_ms(), key));
         if (!chosen) return {};
-        moments.push_back(chosen->address);
-        if (chosen->is_last && given_.wish.wall_ms > chosen->moment.wall_ms)
-            ends_ms = std::min(chosen->moment.wall_ms, ends_ms.value_or(UINT64_MAX));
+        found.moments.push_back(chosen->address);
         for (const Part& part : parts_.at(shard.as_unsigned())) {
             if (!part.damage.ok())
-                warnings.push_back(
+                found.warnings.push_back(
                     cat("'", out.name, "' may lack writes: ", part.damage.message()));
         }
-        if (!chosen->gap_until_ms) continue;
-        warnings.push_back(cat("a shard of '", out.name, "' has no moment between ",
-                               base::time_text(chosen->moment.wall_ms), " and ",
-                               base::time_text(*chosen->gap_until_ms),
-                               ", so it is restored as of the former"));
+        judge(shard.as_unsigned(), *chosen, found);
     }
-    out.moments = std::move(moments);
-    out.warnings = std::move(warnings);
-    out.ends_ms = ends_ms;
+    out = std::move(found);
     return {};
 }
 
@@ -228,8 +269,31 @@ Result<ClusterArchive::Collection> ClusterArchive::find_collection(List list,
     return out;
 }
 
+bool ClusterArchive::is_news_due() const {
+    constexpr uint64_t kSlackMs = 3000;
+    const uint64_t now_ms = base::Clock::system().wall_ms();
+    const auto is_due = [&](const stored::LastWrites& node) {
+        return node.written_ms < wanted_ms() + kSlackMs && now_ms < node.next_ms + kSlackMs;
+    };
+    if (given_.wish.accepts_less || wanted_ms() > now_ms + kSlackMs) return false;
+    return now_ms < wanted_ms() + kSlackMs || std::ranges::any_of(last_writes_, is_due);
+}
+
 Result<std::vector<ClusterArchive::Collection>> ClusterArchive::collections(const std::string& key,
                                                                             std::string_view only) {
+    constexpr int kLooksMax = 130;  // a little more than the longest pause of a node
+    for (int look = 1;; ++look) {
+        GRAPE_ASSIGN(last_writes_, stored::read_last_writes(*given_.store, stop_));
+        GRAPE_ASSIGN(std::vector<Collection> all, find_collections(key, only));
+        const auto has_end = [](const Collection& each) { return each.ends_ms.has_value(); };
+        if (std::ranges::none_of(all, has_end) || !is_news_due() || look == kLooksMax) return all;
+        std::this_thread::sleep_for(std::chrono::milliseconds(500));
+        parts_.clear();
+    }
+}
+
+Result<std::vector<ClusterArchive::Collection>> ClusterArchive::find_collections(
+    const std::string& key, std::string_view only) {
     GRAPE_ASSIGN(const std::optional<List> list, read_list(wanted_ms(), key));
     if (!list) {
         return Status::make_not_found(given_.store->address(), ": has no moment",

@@ -8,6 +8,7 @@
 
 #include "core/base/json.h"
 #include "core/engine/archive/address.h"
+#include "storage/archive/last_writes.h"
 #include "storage/archive/moments.h"
 
 namespace grape::engine::archive {
@@ -37,12 +38,15 @@ class ClusterArchive {
         base::JsonValue record;                  // from the list
         std::vector<std::string> moments;        // an address for each shard; empty: one has none
         std::vector<std::string> warnings = {};  // about writes that may be missing
-        // The earliest end of a shard's archive before the wanted time. That shard was idle since,
-        // or its sender has failed.
+        // Unless all shards are known to be complete at the wanted time: until when they are.
         std::optional<uint64_t> ends_ms = std::nullopt;
+
+        // Fails unless no write up to the wanted time is missing.
+        base::Status check_complete() const;
     };
 
-    // Returns nothing if the address has the archive of a single database.
+    // Returns nothing if the address has the archive of a single database, or a moment of the
+    // one from which the cluster has grown.
     static base::Result<std::optional<ClusterArchive>> open(const std::string& address,
                                                             storage::objects::Stop stop = {});
     const Address& address() const { return given_; }
@@ -52,6 +56,7 @@ class ClusterArchive {
     }
     base::Result<std::span<const Part>> parts_of(uint64_t shard);
     // Returns the collections at the time in the address, or just the one with the name `only`.
+    // If that time has just passed, waits for the nodes to confirm it.
     base::Result<std::vector<Collection>> collections(const std::string& key,
                                                       std::string_view only = "");
 
@@ -71,9 +76,16 @@ class ClusterArchive {
     };
 
     base::Status read_part(Part& part) const;
+    base::Result<storage::archive::Moment> moment_in(const Part& part,
+                                                     const storage::archive::Wish& wish,
+                                                     const std::string& key) const;
     base::Result<std::optional<Choice>> choose(uint64_t shard, uint64_t wall_ms,
                                                const std::string& key);
     base::Result<std::optional<List>> read_list(uint64_t wall_ms, const std::string& key);
+    base::Result<std::vector<Collection>> find_collections(const std::string& key,
+                                                           std::string_view only);
+    bool is_news_due() const;
+    void judge(uint64_t shard, const Choice& chosen, Collection& out) const;
     base::Status find_moments(Collection& out, const std::string& key);
     base::Result<Collection> find_collection(List list, const std::string& name,
                                              const std::string& key);
@@ -84,6 +96,7 @@ class ClusterArchive {
     storage::objects::Stop stop_;
     std::map<uint64_t, std::vector<std::string>> names_;
     std::map<uint64_t, std::vector<Part>> parts_;  // of the shards that were asked for
+    std::vector<storage::archive::LastWrites> last_writes_;
 };
 
 }  // namespace grape::engine::archive

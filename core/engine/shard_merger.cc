@@ -91,6 +91,7 @@ Status merge_shards(ClusterArchive& archive, const OpenOptions& source, Database
     }
     const ClusterArchive::Collection& collection = found.front();
     if (collection.moments.empty()) return Status::make_not_found(collection.warnings.front());
+    if (!archive.address().wish.accepts_less) GRAPE_TRY(collection.check_complete());
     for (const std::string& each : collection.warnings)
         base::log(source.logger, base::LogLevel::warning, each);
     GRAPE_ASSIGN(reply::CollectionInfo info, read_settings(collection, source, options));

@@ -21,6 +21,7 @@ gateway_lib = static_library('grape_gateway',
   'gateway/context.cc', 'gateway/copies.cc', 'gateway/examples.cc', 'gateway/gateway.cc', 'gateway/groups.cc',
   'gateway/reads.cc', 'gateway/region_writes.cc', 'gateway/regions.cc', 'gateway/searches.cc', 'gateway/sharded.cc',
   'gateway/janitor.cc', 'gateway/sharded_room.cc', 'gateway/restores.cc', 'gateway/temporary.cc',
-  'gateway/archive_expiry.cc', 'gateway/archive_keeper.cc', 'gateway/text_checks.cc', 'gateway/writes.cc',
+  'gateway/archive_expiry.cc', 'gateway/archive_keeper.cc', 'gateway/leader_notes.cc', 'gateway/text_checks.cc',
+  'gateway/writes.cc',
   dependencies: host_dep, kwargs: unit)
 gateway_dep = declare_dependency(link_with: gateway_lib, dependencies: host_dep)

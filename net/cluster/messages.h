@@ -105,6 +105,7 @@ struct Usage {
     uint64_t cpu_percent = 0, memory_percent = 0;
     uint64_t room_bytes = 0;  // for the payloads of one write; 0: not known
     bool is_short = false;    // of memory or disk space
+    bool fails_to_archive = false;
 
     uint64_t pressure() const { return std::max(cpu_percent, memory_percent); }
 };

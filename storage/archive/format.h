@@ -24,6 +24,8 @@ namespace grape::storage::archive {
 
 inline constexpr const char *kHeadName = "GRAPE.head", *kDataFolder = "data/",
                             *kPeriodFolder = "periods/";
+// The head of the single database from which a cluster has grown.
+inline constexpr const char* kFormerHeadName = "GRAPE.former";
 // Keys that only the state in an archive has. The first is followed by the key of a segment or a
 // log, and has its objects. The second is followed by the key of a collection, and has its secret.
 inline constexpr std::string_view kObjectsTree = "O", kSecretsTree = "K";

@@ -35,6 +35,24 @@ Result<StoredHead> read_head(ObjectStore& store, const Stop& stop) {
     return missing_archive(store);
 }
 
+Result<StoredHead> read_former_head(ObjectStore& store, const Stop& stop) {
+    return read_stored(store, kFormerHeadName, stop);
+}
+
+Result<StoredHead> read_former_head_for(const Wish& wish, ObjectStore& store, const Stop& stop) {
+    if (wish.is_newest()) return missing_archive(store);
+    GRAPE_ASSIGN(StoredHead former, read_former_head(store, stop));
+    if (wish.commit || wish.wall_ms <= former.head.period.outline.end_ms()) return former;
+    return missing_archive(store);
+}
+
+Result<StoredHead> read_head_for(const Wish& wish, ObjectStore& store, const Stop& stop) {
+    Result<StoredHead> head = read_head(store, stop);
+    if (head.status().code() != base::Code::unsupported) return head;
+    Result<StoredHead> former = read_former_head_for(wish, store, stop);
+    return former.status().code() == base::Code::not_found ? head : former;
+}
+
 // A writer that fails after it has stored a period may store it again, with more changes.
 Status visit_periods(ObjectStore& store, const Head& head,
                      const std::function<bool(const Outline&)>& visit, const Stop& stop) {

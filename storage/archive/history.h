@@ -19,6 +19,14 @@ struct StoredHead {
 base::Status missing_archive(const objects::ObjectStore& store);
 // Returns missing_archive() if there is no head.
 base::Result<StoredHead> read_head(objects::ObjectStore& store, const objects::Stop& stop);
+// In the archive of a cluster, these return the head of the database from which it has grown, or
+// Code::not_found. The second does so only if that database has the wanted moment.
+base::Result<StoredHead> read_former_head(objects::ObjectStore& store, const objects::Stop& stop);
+base::Result<StoredHead> read_former_head_for(const Wish& wish, objects::ObjectStore& store,
+                                              const objects::Stop& stop);
+// Returns that head, or else the usual one.
+base::Result<StoredHead> read_head_for(const Wish& wish, objects::ObjectStore& store,
+                                       const objects::Stop& stop);
 
 // Visits the finished periods that have not expired, the oldest first, until `visit` returns false.
 base::Status visit_periods(objects::ObjectStore& store, const Head& head,

@@ -85,4 +85,13 @@ Status abandon(ObjectStore& store, uint64_t database_id, const Stop& stop) {
     return store.replace(kHeadName, encode_head(found.head), found.version, stop).status();
 }
 
+Status give_to_cluster(ObjectStore& store, StoredHead found, uint64_t cluster_id, uint64_t now_ms,
+                       const Stop& stop) {
+    Outline& outline = found.head.period.outline;
+    if (std::exchange(found.head.is_closed, false))
+        outline.until_ms = std::max(outline.until_ms, now_ms);
+    GRAPE_TRY(store.put(kFormerHeadName, encode_head(found.head), stop));
+    return store.replace(kHeadName, encode_cluster_head(cluster_id), found.version, stop).status();
+}
+
 }  // namespace grape::storage::archive

@@ -20,5 +20,9 @@ base::Result<Head> rebuild_head(objects::ObjectStore& store, uint64_t database_i
 
 // Tells readers that commits may follow which the archive will not get.
 base::Status abandon(objects::ObjectStore& store, uint64_t database_id, const objects::Stop& stop);
+// Makes the archive of a database that of a cluster. The moments of the database stay, and end at
+// `now_ms` if it was closed.
+base::Status give_to_cluster(objects::ObjectStore& store, StoredHead found, uint64_t cluster_id,
+                             uint64_t now_ms, const objects::Stop& stop);
 
 }  // namespace grape::storage::archive

@@ -15,7 +15,7 @@ from urllib.parse import quote
 
 import grapedb
 import pytest
-from archive_support import grape, refusal, spans
+from archive_support import Proxy, add, grape, refusal, spans
 from cluster_support import Cluster, Load
 from programs import built
 from server_support import Server, wait_until
@@ -49,7 +49,8 @@ def restored(address, *options):
     with tempfile.TemporaryDirectory(dir=os.getcwd()) as parent:
         done = subprocess.run([built("GRAPE_PROGRAM"), "restore", address, parent + "/db", *options],
                               capture_output=True, text=True, check=False)
-        assert done.returncode == 0 or re.search("no moment|no archive|no collection|not complete", done.stderr), done
+        assert done.returncode == 0 or re.search("no moment|no archive|no collection|not complete|lacks its|list of",
+                                                 done.stderr), done
         if done.returncode != 0:
             return None
         with Server(parent) as server:
@@ -122,6 +123,7 @@ def test_each_moment_restores_what_the_cluster_had(folder, is_encrypted):
             state = wait_for_archive(cluster.any(), archive)
             moments[now()] = state
         assert all(metric(each, "failing") == 0 for each in cluster.nodes.values())
+        assert restored(archive, "--at", now()) == state
     for moment, state in moments.items():
         assert restored(archive, "--at", moment) == state
     assert "no problems" in grape("archive", "verify", archive)
@@ -270,15 +272,18 @@ def test_another_replica_continues_after_a_loss(folder):
         cluster.create("later", replication_factor=2)
         late_in_gap = now()
         wait_for_archive(cluster[2], archive)
-        assert len(restored(archive, "--at", late_in_gap)["c"][0]) > 50
-        report = json.loads(grape("restore", archive, "gap", "--at", in_gap, "--json"))
+        assert len(restored(archive, "--at", late_in_gap, "--partial")["c"][0]) > 50
+        assert "add --partial" in grape("restore", archive, "gap", "--at", in_gap, code=3)
+        location = {"location": f"{archive}?at={in_gap}"}
+        assert cluster[2].send("PUT", "/collections/c/snapshots/recover", location).status == 404
+        report = json.loads(grape("restore", archive, "gap", "--at", in_gap, "--partial", "--json"))
         assert report["warnings"] and all("has no moment between" in each for each in report["warnings"])
-        assert all(each in restored(archive, "--at", in_gap)["c"][0] for each in before["c"][0])
+        assert all(each in restored(archive, "--at", in_gap, "--partial")["c"][0] for each in before["c"][0])
         cluster.start(1)
         upsert(cluster[1], "c", range(99, 150))
         wait_for_archive(cluster[1], archive)
     # The old sender has caught up. Its archive has a gap, or the true times of what it has missed.
-    report = json.loads(grape("restore", archive, "after", "--at", in_gap, "--json"))
+    report = json.loads(grape("restore", archive, "after", "--at", in_gap, "--partial", "--json"))
     assert report["warnings"] or restored(archive, "--at", in_gap) == lost
 
 
@@ -429,19 +434,62 @@ def test_a_damaged_list_of_collections_is_named(folder):
         heads += set(Path(archive).glob("shards/0-*/GRAPE.head")) - set(heads)
     heads[-1].write_bytes(b"damaged")
     for number, options in enumerate([[], ["--collection", "old"]]):
-        report = json.loads(grape("restore", archive, f"db{number}", "--json", *options))
+        report = json.loads(grape("restore", archive, f"db{number}", "--partial", "--json", *options))
         assert any("the list of collections may be outdated" in each for each in report["warnings"]), report
+    assert "may be outdated" in grape("restore", archive, "db", code=7)
 
 
-def test_a_restore_beyond_the_end_of_a_shard_says_so(folder):
+def test_a_time_is_restored_only_if_all_shards_are_complete(folder):
     archive = folder + "/archive"
     with Cluster(folder, size=1, storage__archive=archive + "?interval=50ms") as cluster:
-        cluster[1].fill()
-        wait_for_archive(cluster[1], archive)
-        covered = now()
+        cluster.create(shard_number=2)
         upsert(cluster[1], "c", range(9))
+        wanted, idle = wait_for_archive(cluster[1], archive), now()
+        assert restored(archive, "--at", idle) == wanted
+        cluster.kill(1)
+    words = "restore", archive, "db", "--at", now()
+    assert "'c' is complete only until" in grape(*words, code=3) and not os.path.exists("db")
+    assert "complete only until" in json.loads(grape(*words, "--partial", "--json"))["warnings"][0]
+    assert restored(archive, "--at", idle) == restored(archive) == wanted
+
+
+def test_another_replica_stands_in_for_one_that_cannot_reach_the_store(folder, store):
+    class WithOwnPath(Cluster):
+        def launch(self, number, folder, options, settings):
+            endpoint = path.url if number == 1 else store.url
+            return Server(folder, *options, **settings, storage__archive=f"{store.address}?endpoint={endpoint}")
+
+    with Proxy(store.port) as path, WithOwnPath(folder) as cluster:
+        cluster.create(shard_number=3)
+        upsert(cluster[1], "c", range(30))
+        wait_for_archive(cluster[1], store.address)
+        path.answer = lambda _: None
+        upsert(cluster[1], "c", range(30, 60))
+        cluster.create("later")
+        wanted = live(cluster[1])
+        wait_until(lambda: time.sleep(2) or restored(store.address) == wanted, 120)
+
+
+def test_a_server_that_becomes_a_cluster_goes_on_archiving(folder):
+    archive = folder + "/archive"
+    os.mkdir("node1")
+    with grapedb.open("node1/db", archive=archive) as db:
+        add(db, 0, 5, dim=2)
+        db.flush()
+        before = now()
+        db.collection("c").delete([0])
+    done = subprocess.run([built("GRAPE_SERVER"), "node1/db", "--bootstrap", "127.0.0.1", "--port", "0",
+                           "--grpc-port", "0", "--peer-port", "0", "--set", "cluster.p2p.host=127.0.0.1"],
+                          capture_output=True, text=True, check=False, timeout=60,
+                          env=os.environ | {"GRAPE__CLUSTER__TOKEN": "a token for this test"})
+    assert done.returncode != 0 and "give all nodes that address" in done.stderr
+    with Cluster(folder, size=1, storage__archive=archive + "?interval=50ms") as cluster:
+        upsert(cluster[1], "c", range(10, 12))
+        wait_until(lambda: "list of collections" in grape("archive", "list", archive))
+        assert len(wait_for_archive(cluster[1], archive)["c"][0]) == 6
+        assert len(restored(archive, "--at", before)["c"][0]) == 5
+        words = "restore", archive, url_of(cluster[1]), "--at", before, "--collection", "c", "--missing"
+        assert grape(*words) == "restored 1 point\n" and "single database" in grape("archive", "list", archive)
+    with Cluster(folder, size=1, storage__archive=archive + "?interval=50ms&keep=1s") as cluster:
+        wait_until(lambda: not os.path.exists(archive + "/GRAPE.former") and not os.listdir(archive + "/data"))
         wait_for_archive(cluster[1], archive)
-    for number, (moment, is_named) in enumerate([(covered, False), (now(), True)]):
-        done = subprocess.run([built("GRAPE_PROGRAM"), "restore", archive, f"db{number}", "--at", moment],
-                              capture_output=True, text=True, check=True)
-        assert ("the archive of a shard of 'c' ends at" in done.stderr) == is_named

@@ -101,7 +101,8 @@ Result<stored::StoredHead> Reader::await_head() const {
     const base::Clock& clock = base::Clock::system();
     const uint64_t begin_us = clock.monotonic_us();
     for (;;) {
-        GRAPE_ASSIGN(stored::StoredHead newest, stored::read_head(*address_.store, stop_));
+        GRAPE_ASSIGN(stored::StoredHead newest,
+                     stored::read_head_for(wish, *address_.store, stop_));
         if (wish.commit || wish.accepts_less ||
             wish.wall_ms.value_or(0) <= stored::complete_until_ms(newest.head))
             return newest;

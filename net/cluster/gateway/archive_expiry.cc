@@ -1,7 +1,5 @@
 #include "net/cluster/gateway/archive_expiry.h"
 
-#include <charconv>
-
 #include "core/engine/cluster_archive.h"
 #include "storage/archive/shipper.h"
 
@@ -26,9 +24,9 @@ bool is_ahead(const ClusterArchive::Part& part, const ClusterArchive::Part& of) 
 }
 
 // The head goes first, so that readers see all of the part or nothing.
-Status delete_part(const ClusterArchive::Part& part, const Stop& stop) {
-    storage::objects::ObjectStore& store = *part.store.store;
-    GRAPE_TRY(store.remove(std::vector<std::string>{stored::kHeadName}, stop));
+Status delete_part(storage::objects::ObjectStore& store, const std::string& head_name,
+                   const Stop& stop) {
+    GRAPE_TRY(store.remove({&head_name, 1}, stop));
     for (const char* const folder : {stored::kPeriodFolder, stored::kDataFolder}) {
         std::vector<std::string> names;
         const auto take = [&names](const storage::objects::Listed& listed) {
@@ -38,34 +36,70 @@ Status delete_part(const ClusterArchive::Part& part, const Stop& stop) {
         GRAPE_TRY(store.list(folder, "", take, stop));
         GRAPE_TRY(store.remove(names, stop));
     }
-    GRAPE_TRY(store.remove(std::vector<std::string>{kEndedName}, stop));
+    return store.remove(std::vector<std::string>{kEndedName}, stop);
+}
+
+// Returns whether the part has been over for `keep_ms`. The note has the time since then.
+Result<bool> age_part(storage::objects::ObjectStore& store, const stored::Head& head,
+                      uint64_t keep_ms, uint64_t ran_ms, const Stop& stop) {
+    const Result<storage::objects::Versioned> old = store.get(kEndedName, stop);
+    if (old.status().code() != base::Code::not_found) GRAPE_TRY(old.status());
+    const Result<stored::Head> found = old.ok() ? stored::decode_head(old->bytes) : old.status();
+    const uint64_t now_ms = base::Clock::system().wall_ms();
+    stored::Head note;
+    note.period.outline.last = head.period.outline.last;
+    note.lifetime.wall_ms = now_ms;
+    // Its writer may have returned for a while.
+    if (found.ok() && found->period.outline.last.commit == head.period.outline.last.commit) {
+        note.lifetime = found->lifetime;
+        // Another node may have counted a part of this time.
+        const uint64_t shown_ms = now_ms - std::min(now_ms, note.lifetime.wall_ms);
+        note.lifetime.advance(std::min(ran_ms, shown_ms), now_ms);
+    }
+    if (note.lifetime.cutoff(keep_ms)) return true;
+    GRAPE_TRY(store.put(kEndedName, encode_head(note), stop));
+    return false;
+}
+
+Status expire_part(const ClusterArchive::Part& part, bool has_ended, uint64_t keep_ms,
+                   uint64_t ran_ms, const Stop& stop) {
+    storage::objects::ObjectStore& store = *part.store.store;
+    if (!has_ended) {
+        const Status found = store.get(kEndedName, stop).status();
+        if (found.code() == base::Code::not_found) return {};
+        return found.ok() ? store.remove(std::vector<std::string>{kEndedName}, stop) : found;
+    }
+    GRAPE_ASSIGN(const bool is_old, age_part(store, part.head, keep_ms, ran_ms, stop));
+    if (!is_old) return {};
+    GRAPE_TRY(delete_part(store, stored::kHeadName, stop));
     if (!part.store.folder.empty()) base::remove_tree(part.store.folder);
     return {};
 }
 
-Status expire_part(const ClusterArchive::Part& part, bool has_ended, uint64_t keep_ms,
-                   const Stop& stop) {
-    storage::objects::ObjectStore& store = *part.store.store;
-    const uint64_t now_ms = base::Clock::system().wall_ms();
-    const Result<storage::objects::Versioned> note = store.get(kEndedName, stop);
-    if (note.status().code() == base::Code::not_found)
-        return has_ended ? store.put(kEndedName, base::cat(now_ms), stop) : Status();
-    GRAPE_TRY(note.status());
-    uint64_t ended_ms = 0;
-    std::from_chars(note->bytes.data(), note->bytes.data() + note->bytes.size(), ended_ms);
-    // Its writer may have returned for a while.
-    if (!has_ended || ended_ms <= part.head.period.outline.last.wall_ms)
-        return store.remove(std::vector<std::string>{kEndedName}, stop);
-    return now_ms - std::min(now_ms, ended_ms) > keep_ms ? delete_part(part, stop) : Status();
+// A deletion that was interrupted has left the note.
+Status expire_former(storage::objects::ObjectStore& store, const PartExpiry& expiry,
+                     const Stop& stop) {
+    const Result<stored::StoredHead> former = stored::read_former_head(store, stop);
+    if (former.status().code() == base::Code::not_found) {
+        const Status found = store.get(kEndedName, stop).status();
+        if (!found.ok()) return found.code() == base::Code::not_found ? Status() : found;
+    } else {
+        GRAPE_TRY(former.status());
+        const uint64_t keep_ms = expiry.keep_ms != 0 ? expiry.keep_ms : former->head.keep_ms;
+        GRAPE_ASSIGN(const bool is_old,
+                     age_part(store, former->head, keep_ms, expiry.ran_ms, stop));
+        if (!is_old) return {};
+    }
+    return delete_part(store, stored::kFormerHeadName, stop);
 }
 
 }  // namespace
 
-Result<bool> delete_unneeded_parts(const std::string& address, uint64_t keep_ms,
-                                   const Catalogue& catalogue, const std::string& own_part,
+Result<bool> delete_unneeded_parts(const PartExpiry& expiry, const Catalogue& catalogue,
                                    const Stop& stop) {
-    GRAPE_ASSIGN(std::optional<ClusterArchive> archive, ClusterArchive::open(address, stop));
+    GRAPE_ASSIGN(std::optional<ClusterArchive> archive, ClusterArchive::open(expiry.address, stop));
     if (!archive) return Status::make_io("the archive is no longer that of a cluster");
+    GRAPE_TRY(expire_former(*archive->address().store, expiry, stop));
     bool is_behind = false;
     for (const GroupId group : archive->shards()) {
         const bool is_gone = group <= catalogue.last_serial && !catalogue.find_shard(group);
@@ -74,12 +108,13 @@ Result<bool> delete_unneeded_parts(const std::string& address, uint64_t keep_ms,
         for (const ClusterArchive::Part& part : parts) {
             const auto replaces = [&part](const auto& other) { return is_ahead(other, part); };
             const bool has_ended = is_gone || std::ranges::any_of(parts, replaces);
-            uint64_t wait_ms = keep_ms != 0 ? keep_ms : part.head.keep_ms;
+            uint64_t wait_ms = expiry.keep_ms != 0 ? expiry.keep_ms : part.head.keep_ms;
             // Its first state may be on its way.
             if (wait_ms == 0 || (!is_gone && part.spans.empty()))
                 wait_ms = std::max(wait_ms, stored::kKeepMs);
-            if (part.name == own_part) is_behind = has_ended && !part.spans.empty();
-            if (part.name != own_part) GRAPE_TRY(expire_part(part, has_ended, wait_ms, stop));
+            if (part.name == expiry.own_part) is_behind = has_ended && !part.spans.empty();
+            if (part.name != expiry.own_part)
+                GRAPE_TRY(expire_part(part, has_ended, wait_ms, expiry.ran_ms, stop));
         }
     }
     return is_behind;

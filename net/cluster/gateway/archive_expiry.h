@@ -7,11 +7,17 @@
 
 namespace grape::net::cluster::gateway {
 
-// A part has *ended* if its shard is gone, or another part is ahead of it. The first call that
-// sees this notes the time in the part, and a call after `keep_ms` deletes it; 0: as its head says.
-// Returns whether the caller's own part of the list has ended, which is left alone.
-base::Result<bool> delete_unneeded_parts(const std::string& address, uint64_t keep_ms,
-                                         const Catalogue& catalogue, const std::string& own_part,
+struct PartExpiry {
+    std::string address;
+    uint64_t keep_ms = 0;  // 0: as each part says
+    uint64_t ran_ms = 0;   // since the last call in this process, by the monotonic clock
+    std::string own_part;  // of the list; it is never deleted
+};
+
+// A part has *ended* if its shard is gone, or another part is ahead of it. So have the moments of
+// the database from which the cluster has grown. The calls count the time since then in the part,
+// and delete it after `keep_ms`. Returns whether the caller's own part has ended.
+base::Result<bool> delete_unneeded_parts(const PartExpiry& expiry, const Catalogue& catalogue,
                                          const storage::objects::Stop& stop);
 
 }  // namespace grape::net::cluster::gateway

@@ -29,18 +29,12 @@ bool is_archived(GroupId group, const Shard& shard) {
     return group != kMetadataGroup && shard.is_listed() && !is_staged(shard.collection);
 }
 
-bool can_archive(const View& view, GroupId group, ReplicaId replica, uint64_t applied_min) {
-    if (view.silence_ms(node_of(replica)) >= kStandInAfterMs) return false;
-    const ReplicaReport* report = view.report_of(group, replica);
-    if (report == nullptr) return applied_min == 0;
-    return !report->is_stalled && !report->is_faulty && report->applied >= applied_min;
-}
-
 void add_progress(Progress& sum, const std::optional<engine::Health>& part) {
     if (!part || !part->archive) return;
     sum.lag_ms = std::max(sum.lag_ms, part->archive->lag_ms);
     sum.sent_bytes += part->archive->sent_bytes;
-    if (sum.failure.ok()) sum.failure = part->archive->problem();
+    if (sum.failure.ok()) sum.failure = part->archive->failure;
+    if (sum.trouble.ok()) sum.trouble = part->archive->trouble;
 }
 
 // Returns the payloads of the list, by their ids.
@@ -117,22 +111,69 @@ void ArchiveKeeper::run() {
     for (std::string last_failure; closing_.wait(kRoundMs);) {
         Progress sum = *progress();
         sum.lag_ms = sum.sent_bytes = 0;
-        sum.failure = {};
+        sum.failure = sum.trouble = {};
         const Status done = base::catch_nomem([&] { return step(sum); });
         if (!done.ok() && done.message() != last_failure && host_.check_running().ok())
             base::log(host_.options().logger, base::LogLevel::warning,
                       "archive: " + done.message());
         last_failure = done.message();
+        note_own_failure(sum);
         if (sum.failure.ok()) sum.failure = done;
         const base::MutexLock lock(mutex_);
         progress_ = std::move(sum);
     }
+    if (!claimed_.ok() || !has_claimed_ || !noted_.ok()) return;
+    static_cast<void>(base::catch_nomem([this] {
+        return notes_.send_last(host_.view()->self, engine::archive::within_opening(address_));
+    }));
+}
+
+// A store can also hang, and a large file takes long.
+void ArchiveKeeper::note_own_failure(const Progress& sum) {
+    const bool has_sent = std::exchange(sent_bytes_, sum.sent_bytes) != sum.sent_bytes;
+    const bool is_late = sum.lag_ms > address_.interval_ms + kAnswerMs && !has_sent;
+    if (sum.failure.code() != base::Code::io && !is_late) {
+        stuck_ms_ = 0;
+    } else if (stuck_ms_ == 0) {
+        stuck_ms_ = monotonic_ms();
+    }
+    host_.set_fails_to_archive(stuck_ms_ != 0 && monotonic_ms() >= stuck_ms_ + kAnswerMs);
+}
+
+// During an outage of the store itself, and just after it, no replica should stand in: each would
+// send all its files.
+void ArchiveKeeper::watch_store(const View& view) {
+    const bool has_other_failed = std::ranges::any_of(view.peers, [&view](const auto& each) {
+        return each.first != view.self && view.is_alive(each.first) &&
+               view.report_from(each.first).usage.fails_to_archive;
+    });
+    if (claimed_ms_ == 0 ||
+        ((!claimed_.ok() || has_other_failed) && monotonic_ms() >= claimed_ms_ + kClaimEveryMs))
+        static_cast<void>(claim());
+    if (!has_other_failed || !claimed_.ok()) {
+        reached_ms_ = 0;
+    } else if (reached_ms_ == 0) {
+        reached_ms_ = monotonic_ms();
+    }
+}
+
+bool ArchiveKeeper::can_archive(const View& view, GroupId group, ReplicaId replica,
+                                uint64_t applied_min) const {
+    constexpr uint64_t kRecoveryMs = 20'000;  // a sender tries again within this time
+    const NodeId node = node_of(replica);
+    if (view.silence_ms(node) >= kStandInAfterMs) return false;
+    if (view.report_from(node).usage.fails_to_archive && reached_ms_ != 0 &&
+        monotonic_ms() >= reached_ms_ + kRecoveryMs)
+        return false;
+    const ReplicaReport* report = view.report_of(group, replica);
+    if (report == nullptr) return applied_min == 0;
+    return !report->is_stalled && !report->is_faulty && report->applied >= applied_min;
 }
 
 Status ArchiveKeeper::step(Progress& sum) {
     const std::shared_ptr<const View> view = host_.view();
-    if (claimed_ms_ == 0 || (!claimed_.ok() && monotonic_ms() >= claimed_ms_ + kClaimEveryMs))
-        static_cast<void>(claim());
+    notes_.observe(*view);
+    watch_store(*view);
     std::erase_if(duties_,
                   [&](const auto& each) { return !view->catalogue->find_shard(each.first); });
     Status first;
@@ -152,7 +193,9 @@ Status ArchiveKeeper::step(Progress& sum) {
         if (first.ok()) first = expire_parts();
         if (first.ok()) first = check_parts();
     }
-    return claimed_.ok() ? first : claimed_;
+    if (!claimed_.ok()) return claimed_;
+    if (const auto sent = notes_.send(view->self, within(kAnswerMs))) noted_ = *sent;
+    return first.ok() ? noted_ : first;
 }
 
 // A head that has vanished is not made again: a file system may no longer be mounted.
@@ -300,8 +343,13 @@ Status ArchiveKeeper::expire_parts() {
     if (monotonic_ms() < next_expiry_ms_) return {};
     const uint64_t keep_ms = address_.keep_ms != 0 ? address_.keep_ms : storage::archive::kKeepMs;
     GRAPE_ASSIGN(const auto catalogue, host_.latest_catalogue(kAnswerMs));
-    const Result<bool> is_behind = delete_unneeded_parts(
-        host_.options().archive, address_.keep_ms, *catalogue, list_part_, within(kRoundMsMax));
+    const uint64_t ran_ms = expired_ms_ == 0 ? 0 : monotonic_ms() - expired_ms_;
+    expired_ms_ = monotonic_ms();
+    const Result<bool> is_behind = delete_unneeded_parts({.address = host_.options().archive,
+                                                          .keep_ms = address_.keep_ms,
+                                                          .ran_ms = ran_ms,
+                                                          .own_part = list_part_},
+                                                         *catalogue, within(kRoundMsMax));
     next_expiry_ms_ =
         monotonic_ms() + std::min(keep_ms / 8, is_behind.ok() ? kHourMs : 3 * kRoundMsMax);
     if (is_behind.ok() && *is_behind) list_.reset();  // or it would expire

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "core/engine/archive/address.h"
+#include "net/cluster/gateway/leader_notes.h"
 #include "net/cluster/gateway/temporary.h"
 
 namespace grape::net::cluster::gateway {
@@ -41,6 +42,10 @@ class ArchiveKeeper {
     void run();
     base::Status step(engine::archive::Progress& sum);
     base::Status claim();
+    void note_own_failure(const engine::archive::Progress& sum);
+    void watch_store(const View& view);
+    bool can_archive(const View& view, GroupId group, ReplicaId replica,
+                     uint64_t applied_min) const;
     bool is_chosen(const View& view, GroupId group);
     base::Status follow_shard(const View& view, GroupId group, engine::archive::Progress& sum);
     base::Status follow_list();
@@ -57,6 +62,12 @@ class ArchiveKeeper {
     base::Status claimed_;
     uint64_t claimed_ms_ = 0, next_expiry_ms_ = 0, listed_index_ = 0;
     bool has_claimed_ = false;
+    // Since when this node has sent nothing although it should, and since when it has reached the
+    // store while another fails to. 0: that is not so.
+    uint64_t stuck_ms_ = 0, reached_ms_ = 0;
+    uint64_t sent_bytes_ = 0, expired_ms_ = 0;  // at the last round, and at the last expiry
+    LeaderNotes notes_{host_, address_};
+    base::Status noted_;
     uint64_t next_check_ms_ = 0;
     std::set<GroupId> missing_;  // the shards without a part at the last check
     base::Status checked_;

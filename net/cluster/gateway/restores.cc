@@ -3,10 +3,14 @@
 #include <algorithm>
 #include <thread>
 
+#include "core/engine/archive/address.h"
+#include "core/engine/archive/binding.h"
 #include "core/engine/snapshot/vector_model.h"
 #include "net/cluster/gateway/sharded.h"
 #include "net/cluster/host/founding.h"
 #include "net/cluster/host/transfer.h"
+#include "storage/archive/ownership.h"
+#include "storage/directory/directory.h"
 
 namespace grape::net::cluster::gateway {
 
@@ -182,6 +186,35 @@ Status move_collection(host::Host& host, const Defaults& defaults, const std::st
     return stage_collection(host, defaults, name, source, check);
 }
 
+// The cluster continues the archive of the database, if it has that address. Otherwise the archive
+// must learn that it has ended. Until then, the nodes send nothing, so the newest moment never
+// lacks collections that have not moved yet.
+Status take_over_archive(const host::Host& host, const base::Path& folder, uint64_t last_commit) {
+    using engine::archive::Address;
+    using engine::archive::Binding;
+    if (!engine::archive::kHasArchives) return {};
+    GRAPE_ASSIGN(const auto binding, Binding::read(folder));
+    GRAPE_ASSIGN(const auto identity, storage::directory::read_identity(folder));
+    const Result<Address> old = Address::read(binding->address(), Address::Use::write, 0),
+                          own = Address::read(host.options().archive, Address::Use::write, 0);
+    if (binding->kind() == Binding::Kind::own && old.ok() &&
+        (!own.ok() || own->identity != old->identity)) {
+        static_cast<void>(storage::archive::abandon(*old->store, identity.database_id,
+                                                    engine::archive::within_opening(*old)));
+    }
+    if (!own.ok()) return {};
+    Result<storage::archive::StoredHead> found = storage::archive::read_head(*own->store, {});
+    if (!found.ok()) return found.status().code() == base::Code::io ? found.status() : Status();
+    const storage::archive::Head& head = found->head;
+    const bool is_of_0_5 = binding->kind() == Binding::Kind::unknown && head.lifetime.wall_ms == 0;
+    if (head.period.database_id != identity.database_id ||
+        last_commit < head.period.outline.last.commit || (binding->refusal().ok() && !is_of_0_5))
+        return {};
+    return storage::archive::give_to_cluster(*own->store, *std::move(found),
+                                             host.view()->catalogue->cluster_id,
+                                             base::Clock::system().wall_ms(), {});
+}
+
 // A snapshot from before a split also has the points of the other half, which are left out. One
 // without any point of the shard is from another shard.
 Status keep_own_points(const Temporary& copy, const std::string& name, const Shard& shard,
@@ -218,6 +251,7 @@ Status take_over_database(host::Host& host, const Defaults& defaults) {
         if (options.is_stopping()) return Status::make_cancelled("stopped while collections moved");
         return old.place()(std::move(body));
     };
+    GRAPE_ASSIGN(const uint64_t last_commit, old.database->last_commit());
     GRAPE_ASSIGN(const auto list, get_from(source, request::GetCollections{}));
     for (const std::string& name : list.names) {
         GRAPE_TRY(move_collection(host, defaults, name, source, path));
@@ -225,6 +259,7 @@ Status take_over_database(host::Host& host, const Defaults& defaults) {
         GRAPE_TRY(old.database->sync());
     }
     GRAPE_TRY(old.database->close());
+    GRAPE_TRY(take_over_archive(host, path, last_commit));
     return base::rename_directory(path, old.path);
 }
 

@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "core/base/random.h"
+#include "core/engine/archive/binding.h"
 #include "net/cluster/commands.h"
 #include "net/cluster/host/questions.h"
 #include "storage/directory/directory.h"
@@ -206,6 +207,12 @@ Status set_database_aside(const Options& options) {
     GRAPE_ASSIGN(const auto lock, storage::directory::lock_directory(bound));
     const base::Path aside = directory / kSingleFolder;
     if (!base::exists(aside)) GRAPE_TRY(storage::directory::check_key(bound, options.key));
+    GRAPE_ASSIGN(const auto binding, engine::archive::Binding::read(bound));
+    if (options.archive.empty() && !options.is_archive_off && !binding->refusal().ok()) {
+        return Status::make_invalid(directory, ": its database has the archive ",
+                                    binding->address(),
+                                    "; give all nodes that address, or the address `off`");
+    }
     GRAPE_TRY(base::make_directory(aside, nullptr));
     for (const char* name :
          {"store", "files", "KEYS", "ARCHIVE", "DELAY", "RESERVE", "GRAPE.upgrade", "GRAPE"}) {

@@ -555,6 +555,7 @@ void Host::inspect_shards(uint64_t now_ms) {
     shards_.leave_silent_sources(view);
     Used used = {meter_.measure(options_.directory, now_ms)};
     used.usage.is_short |= !has_room;
+    used.usage.fails_to_archive = fails_to_archive_;
     for (const auto& [group, shard] : view.catalogue->shards) {
         const Replica* replica = node_->find_replica(group);
         if (replica == nullptr || group == kMetadataGroup || replica->is_arbiter()) continue;

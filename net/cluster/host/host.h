@@ -84,6 +84,8 @@ class Host {
     base::Status erase_deleted();
     const Shards& shards() const { return shards_; }
     void set_archived(ReplicaKey key, bool is_wanted) { shards_.set_archived(key, is_wanted); }
+    // Tells the other nodes, so that their replicas stand in.
+    void set_fails_to_archive(bool fails) { fails_to_archive_ = fails; }
     // Returns a new path for temporary files. They are deleted at the next start.
     base::Path scratch_path() { return shards_.scratch_path(); }
     uint16_t port() const { return network_.port(); }
@@ -137,7 +139,7 @@ class Host {
     std::atomic<uint64_t> renewals_ = 0;
     std::array<std::atomic<uint32_t>, 251> found_bytes_ = {};
     std::atomic_flag is_erasing_;
-    std::atomic<bool> has_failed_ = false;
+    std::atomic<bool> has_failed_ = false, fails_to_archive_ = false;
     base::Thread node_thread_, log_thread_;
 
     mutable base::Mutex mutex_;

@@ -25,6 +25,7 @@ struct Options {
     uint64_t transfer_bytes_per_s = 0;  // that this node fetches at most
     uint64_t memory_bytes_max = 0;      // see memory_shares.h; 0: no limit
     std::string archive;                // its address; may be empty
+    bool is_archive_off = false;        // the operator has said so
     NodeOptions node;
     base::Logger logger;
     trace::Exporter* exporter = nullptr;  // may be null

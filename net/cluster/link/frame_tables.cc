@@ -101,10 +101,10 @@ class TableWriter {
         const Usage& usage = in.usage;
         const std::vector<uint32_t> ids(in.silent.begin(), in.silent.end());
         const auto silent = ids.empty() ? 0 : out_.CreateVector(ids);
-        const auto report =
-            peer::CreateReport(out_, write_all(in.replicas), in.format, usage.cpu_percent,
-                               usage.memory_percent, usage.room_bytes, usage.is_short,
-                               in.is_unheard, in.is_stopping, in.has_stopped, silent);
+        const auto report = peer::CreateReport(
+            out_, write_all(in.replicas), in.format, usage.cpu_percent, usage.memory_percent,
+            usage.room_bytes, usage.is_short, in.is_unheard, in.is_stopping, in.has_stopped, silent,
+            usage.fails_to_archive);
         return peer::CreateMessage(out_, 0, 0, 0, report);
     }
 
@@ -199,7 +199,8 @@ class TableReader {
     Report read(const peer::Report& in) {
         Report out = {{},
                       in.format(),
-                      {in.cpu_percent(), in.memory_percent(), in.room_bytes(), in.is_short()},
+                      {in.cpu_percent(), in.memory_percent(), in.room_bytes(), in.is_short(),
+                       in.fails_to_archive()},
                       in.is_unheard(),
                       in.is_stopping(),
                       in.has_stopped()};

@@ -44,7 +44,8 @@ net::cluster::host::Options options_of(const settings::Settings& settings,
     out.directory = call::storage_directory(settings);
     out.token = settings.cluster_token;
     out.key = settings.encryption_key;
-    if (settings.archive != engine::archive::kOff) out.archive = settings.archive;
+    out.is_archive_off = settings.archive == engine::archive::kOff;
+    if (!out.is_archive_off) out.archive = settings.archive;
     out.other_token = settings.alternative_token;
     out.other_key = settings.alternative_encryption_key;
     out.host = settings.peer_host;

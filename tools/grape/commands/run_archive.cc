@@ -27,12 +27,16 @@ std::string with_parameter(const std::string& address, const char* name, const s
     return support::cat(address, address.contains('?') ? "&" : "?", name, "=", value);
 }
 
+std::string accepting_less(const std::string& address) {
+    return address.contains("partial=true") ? address : with_parameter(address, "partial", "true");
+}
+
 std::string chosen_moment(const syntax::Arguments& arguments) {
     std::string address = arguments.text("ARCHIVE");
     for (const char* const name : {"at", "commit"}) {
         if (arguments.has(name)) address = with_parameter(address, name, arguments.text(name));
     }
-    return arguments.has("partial") ? with_parameter(address, "partial", "true") : address;
+    return arguments.has("partial") ? accepting_less(address) : address;
 }
 
 base::system::Name name_of(const std::string& path) {
@@ -99,7 +103,8 @@ bool is_named(const support::Json& collection, const std::string& name) {
 support::Failure no_collection(const syntax::Arguments& arguments, const support::Json& report) {
     const std::string name = arguments.text("collection");
     const auto has = [&](const std::string& time) {
-        const std::string moment = with_parameter(arguments.text("ARCHIVE"), "at", time);
+        const std::string moment =
+            accepting_less(with_parameter(arguments.text("ARCHIVE"), "at", time));
         if (!report["cluster"].boolean())
             return has_collection(requests::must(open_moment(moment)), name);
         const Buffer then =
@@ -253,9 +258,16 @@ support::Exit restore_cluster(const syntax::Arguments& arguments, const support:
     const std::string& address = arguments.text("ARCHIVE");
     const bool has_time = address.contains("?at=") || address.contains("&at=");
     const std::string moment =
-        has_time ? address : with_parameter(address, "at", report["at"].text());
+        accepting_less(has_time ? address : with_parameter(address, "at", report["at"].text()));
+    const bool accepts_less = chosen_moment(arguments).contains("partial=true");
+    // The newest moment goes to a new directory as far as possible.
+    const bool is_strict = !accepts_less && (exists || has_time || arguments.has("at"));
     std::vector<std::string> names, warnings;
     const auto warn = [&](const std::string& text) {
+        if (is_strict) {
+            throw support::Failure(support::Exit::not_found,
+                                   text + "; add --partial to accept less", GRAPE_E_NOT_FOUND);
+        }
         out.hint("warning: " + text);
         warnings.push_back(support::quote_any(text));
     };
@@ -264,11 +276,8 @@ support::Exit restore_cluster(const syntax::Arguments& arguments, const support:
     for (const support::Json& each : report["collections"].elements()) {
         if (arguments.has("collection") && !is_named(each, arguments.text("collection"))) continue;
         for (const support::Json& warning : each["warnings"].elements()) warn(warning.text());
-        if (const auto end = each.find("ends")) {
-            out.hint(support::cat("note: the archive of a shard of '", each["name"].text(),
-                                  "' ends at ", end->text(), "; if that shard had later writes, ",
-                                  "they have not arrived, and are not restored"));
-        }
+        if (const auto end = each.find("ends"))
+            warn(support::cat("'", each["name"].text(), "' is complete only until ", end->text()));
         if (each["complete"].boolean()) names.push_back(each["name"].text());
         ++wanted;
     }
@@ -280,7 +289,8 @@ support::Exit restore_cluster(const syntax::Arguments& arguments, const support:
                   support::cat("{\"collections\":", std::to_string(count), ",\"warnings\":[",
                                support::join(warnings, ","), "]"),
                   std::to_string(count) + (count == 1 ? " collection" : " collections"), missing);
-    return count >= wanted ? support::Exit::ok : support::Exit::damaged;
+    return count >= wanted && (accepts_less || warnings.empty()) ? support::Exit::ok
+                                                                 : support::Exit::damaged;
 }
 
 // Shards that the newest list lacks have only their number.
@@ -318,8 +328,10 @@ support::Exit run_archive(const syntax::Arguments& arguments, support::Output& o
             rows.push_back({span["first"]["time"].text(), span["last"]["time"].text(),
                             std::to_string(span["first"]["commit"].number()),
                             std::to_string(span["last"]["commit"].number())});
-            if (span.find("shard"))
-                rows.back().push_back(shard_name(report, span["shard"].number()));
+            if (report["cluster"].boolean())
+                rows.back().push_back(span.find("shard")
+                                          ? shard_name(report, span["shard"].number())
+                                          : "single database");
         }
         out.table(rows);
         if (const auto until = report.find("until")) {
