@@ -1,4 +1,4 @@
-"""Tests the client of S3 against MinIO."""
+"""Tests the client of S3 against MinIO and SeaweedFS."""
 
 import os
 import threading
@@ -9,6 +9,8 @@ import grapedb
 import pytest
 from archive_support import Listener, Reply, add, commit_of, content, grape, refusal
 from server_support import wait_until
+
+pytestmark = pytest.mark.parametrize("store_port", ["minio", "seaweedfs"], indirect=True)
 
 
 def round_trip(address, count=100, dim=8):

@@ -22,18 +22,20 @@ def without_settings(folder, monkeypatch):
 
 
 @pytest.fixture(scope="session")
-def minio_port():
+def store_port(request):
+    """GRAPE_STORE chooses the store of the cases that do not."""
     if not buckets.MINIO.exists():
         pytest.skip("MinIO is installed only with micromamba")
-    with tempfile.TemporaryDirectory(prefix="grape-") as parent, buckets.minio(parent) as port:
+    start = getattr(buckets, getattr(request, "param", os.environ.get("GRAPE_STORE", "minio")))
+    with tempfile.TemporaryDirectory(prefix="grape-") as parent, start(parent) as port:
         yield port
 
 
 @pytest.fixture
-def store(minio_port, without_settings):
+def store(store_port, without_settings):
     """A new folder of a bucket, behind a proxy. The variables name its endpoint and its keys."""
     from archive_support import Proxy
-    with Proxy(minio_port) as proxy:
+    with Proxy(store_port) as proxy:
         os.environ.update(AWS_ENDPOINT_URL=proxy.url, AWS_ACCESS_KEY_ID=buckets.ACCESS_KEY,
                           AWS_SECRET_ACCESS_KEY=buckets.SECRET_KEY)
         yield proxy

@@ -15,9 +15,9 @@ need_texts() {
     rm -rf "$work"
 }
 
-# A store for snapshots with the API of S3. Debian has none, so this needs micromamba.
+# MinIO and SeaweedFS, two stores with the API of S3. Debian has none, so this needs micromamba.
 need_minio() {
-    [ -x "$BUILD/minio/bin/minio" ] || ! command -v micromamba >/dev/null ||
-        micromamba create --quiet --yes --prefix "$BUILD/minio" --channel conda-forge minio-server >&2 ||
-        not_installed "micromamba could not install minio-server"
+    [ -x "$BUILD/minio/bin/weed" ] || ! command -v micromamba >/dev/null ||
+        micromamba create --quiet --yes --prefix "$BUILD/minio" --channel conda-forge minio-server seaweedfs >&2 ||
+        not_installed "micromamba could not install minio-server and seaweedfs"
 }
