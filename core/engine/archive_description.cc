@@ -87,13 +87,16 @@ Status describe_collections(ClusterArchive& archive, const std::string& user_key
     return {};
 }
 
-Status describe_former(const Address& given, JsonWriter& out) {
+Status describe_former(const Address& given, const std::string& user_key, JsonWriter& out,
+                       stored::Verified* verified) {
     const Result<stored::StoredHead> former = stored::read_former_head(*given.store, {});
-    if (former.status().code() == base::Code::not_found) return {};
+    const bool is_damaged = former.status().code() == base::Code::corrupt;
+    if (is_damaged && verified != nullptr) verified->problems.push_back(former.status().message());
+    if (is_damaged || former.status().code() == base::Code::not_found) return {};
     GRAPE_TRY(former.status());
     GRAPE_ASSIGN(const auto periods, stored::list_periods(*given.store, former->head, {}));
     for (const stored::Span& each : stored::spans_of(periods)) write_span(out, each);
-    return {};
+    return verified != nullptr ? add_verified(given, former->head, user_key, *verified) : Status();
 }
 
 Status describe_cluster(ClusterArchive& archive, const std::string& user_key, JsonWriter& out,
@@ -101,7 +104,7 @@ Status describe_cluster(ClusterArchive& archive, const std::string& user_key, Js
     bool is_encrypted = false;
     uint64_t newest_ms = 0;
     out.key("cluster").value(true).key("spans").begin_array();
-    GRAPE_TRY(describe_former(archive.address(), out));
+    GRAPE_TRY(describe_former(archive.address(), user_key, out, verified));
     for (const uint64_t shard : archive.shards()) {
         GRAPE_ASSIGN(const auto parts, archive.parts_of(shard));
         for (const ClusterArchive::Part& part : parts) {

@@ -74,7 +74,8 @@ Result<std::optional<ClusterArchive>> ClusterArchive::open(const std::string& ad
     if (!stored::decode_cluster_head(head->bytes)) return std::optional<ClusterArchive>();
     const Status former = stored::read_former_head_for(out.given_.wish, store, out.stop_).status();
     if (former.ok()) return std::optional<ClusterArchive>();
-    if (former.code() != base::Code::not_found) return former;
+    if (former.code() != base::Code::not_found && former.code() != base::Code::corrupt)
+        return former;
     if (out.given_.wish.commit)
         return Status::make_invalid("commit: each shard of a cluster has its own; name a time");
     const auto take = [&out](const storage::objects::Listed& listed) {

@@ -44,7 +44,10 @@ base::Status check_before_creating(const OpenOptions& options) {
                          !options.path.empty() && !options.path.is_read_only() &&
                          !names_archive(options.path.text()) &&
                          !base::exists(options.path / "GRAPE");
-    return creates ? archive::check_for_new_database(options.archive) : base::Status();
+    base::Status checked =
+        creates ? archive::check_for_new_database(options.archive) : base::Status();
+    // Another process may have created both meanwhile.
+    return checked.ok() || base::exists(options.path / "GRAPE") ? base::Status() : checked;
 }
 
 Database::Database() = default;

@@ -82,9 +82,10 @@ Outline read_outline(const std::function<uint64_t()>& next) {
 // The members that format 1 lacks.
 void append_times(std::string& out, const Head& head) {
     const Lifetime& life = head.lifetime;
-    append_numbers(out, {head.period.outline.run_ms, head.period.outline.until_ms,
-                         uint64_t{head.is_closed}, head.audit_sequence, life.run_ms, life.wall_ms,
-                         life.behind_ms, life.behind_run_ms, life.pauses.size()});
+    append_numbers(
+        out, {head.period.outline.run_ms, head.period.outline.until_ms, uint64_t{head.is_closed},
+              head.audit_sequence, head.taken_ms, head.interval_ms, life.run_ms, life.wall_ms,
+              life.behind_ms, life.behind_run_ms, life.pauses.size()});
     for (const Lifetime::Pause& each : life.pauses)
         append_numbers(out, {each.run_ms, each.length_ms});
 }
@@ -93,7 +94,8 @@ void read_times(ByteReader& in, Head& out) {
     out.period.outline.run_ms = in.varint();
     out.period.outline.until_ms = in.varint();
     out.is_closed = in.varint() != 0;
-    out.audit_sequence = in.varint();
+    for (uint64_t* const each : {&out.audit_sequence, &out.taken_ms, &out.interval_ms})
+        *each = in.varint();
     out.lifetime = {in.varint(), in.varint(), in.varint(), in.varint()};
     for (uint64_t left = in.varint(); left != 0 && in.ok(); --left)
         out.lifetime.pauses.push_back({in.varint(), in.varint()});

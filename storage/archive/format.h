@@ -117,6 +117,8 @@ struct Head {
     std::string sealed_key;       // the key of the store, under the master key
     bool is_closed = false;       // the writer has sent all its commits, and makes no more
     uint64_t audit_sequence = 0;  // the periods from here on are checked next
+    uint64_t taken_ms = 0;        // when `next` became another database's state
+    uint64_t interval_ms = 0;     // for which the writer lets a commit wait
     Lifetime lifetime;
 };
 

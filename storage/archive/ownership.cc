@@ -62,7 +62,8 @@ Result<Head> rebuild_head(ObjectStore& store, uint64_t database_id, bool may_be_
     endless.period.outline.first_sequence = UINT64_MAX;
     GRAPE_ASSIGN(const std::vector<Outline> periods, list_periods(store, endless, stop));
     if (!periods.empty()) {
-        GRAPE_ASSIGN(out.period, read_period(store, endless, periods.back(), stop));
+        GRAPE_ASSIGN(const objects::Versioned newest, store.get(periods.back().name(), stop));
+        GRAPE_ASSIGN(out, decode_head(newest.bytes));
         if (out.period.database_id != database_id) return lacks_head(store);
         out.oldest_sequence = periods.front().first_sequence;
         out.lifetime.run_ms = periods.back().run_ms;

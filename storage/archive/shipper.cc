@@ -136,17 +136,18 @@ Status Shipper::claim() {
     next.key_check = key_check;
     if (options_.keep_ms != 0) next.keep_ms = options_.keep_ms;
     if (next.keep_ms == 0) next.keep_ms = kKeepMs;
+    next.interval_ms = options_.interval_ms;
     if (options_.keys != nullptr) {
         GRAPE_ASSIGN(next.sealed_key, options_.keys->seal());
     }
     const Reading now = Reading::of(*options_.clock);
+    if (found.version.empty() || found.head.next < Next::other_state) next.taken_ms = now.wall_ms;
     period_time_ = {outline.end_ms(), now.monotonic_ms};
     if (next.lifetime.wall_ms == 0) {  // a head of format 1 does not tell
         outline.begins_anew = true;
         next.lifetime.wall_ms = now.wall_ms;
     }
     if (claims_ == 0) {
-        claimed_ms_ = now.wall_ms;
         lifetime_ = next.lifetime;
         lifetime_monotonic_ms_ = now.monotonic_ms;
         GRAPE_TRY(journal_->store_session());
@@ -155,6 +156,7 @@ Status Shipper::claim() {
     stored_ = std::move(found);
     GRAPE_TRY(replace_head(std::move(next)));
     options_.takes_over = false;
+    options_.keep_ms = stored_->head.keep_ms;  // the head may get lost
     if (claims_ == 0) {
         if (Status checked = check_conditions(); !checked.ok()) {
             stored_.reset();
@@ -299,6 +301,7 @@ Status Shipper::begin_period(Period period, Head next) {
     } else {
         Head finished;
         finished.period = old;
+        finished.keep_ms = next.keep_ms;
         // The time after the last commit moves to the period that begins with that commit.
         if (period.outline.until_ms != 0) finished.period.outline.until_ms = 0;
         const uint64_t end_ms = finished.period.outline.end_ms(),
@@ -355,18 +358,23 @@ Result<Period> Shipper::write_state(Iterator& all, ObjectsByKey& named) {
 }
 
 // The state comes with the time of its last commit.
-void Shipper::date_state(uint64_t now_ms, Outline& own) const {
-    const Head& before = stored_->head;
-    const Outline& old = before.period.outline;
+void Shipper::date_state(uint64_t now_ms, Outline& own) {
+    Head& before = stored_->head;
+    Outline& old = before.period.outline;
     const bool is_other = before.next >= Next::other_state;
     uint64_t& wall_ms = own.first.wall_ms;
     own.begins_anew = true;
-    // Until the claim, another database may have had other commits.
+    // Until it was taken, the archive may have had other commits.
     if (is_other && !options_.is_replica)
-        wall_ms = std::min(std::max(wall_ms, claimed_ms_), now_ms);
+        wall_ms = std::min(std::max(wall_ms, before.taken_ms), now_ms);
     if (before.period.database_id == 0) return;
     own.follows_gap = is_other ? before.next == Next::other_state_after_gap
                                : own.first.commit > old.last.commit + 1;
+    // The new writer has made commits before this state was taken.
+    if (before.next == Next::other_state && wall_ms > before.taken_ms) {
+        old.until_ms = std::max(old.until_ms, before.taken_ms);
+        own.follows_gap = true;
+    }
     const bool is_same = !is_other && own.first.commit == old.last.commit;
     wall_ms = is_same ? old.end_ms() : time_after(old.end_ms() + 1, wall_ms);
 }

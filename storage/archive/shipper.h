@@ -26,6 +26,7 @@ struct ShipperOptions {
     const base::Clock* clock = &base::Clock::system();
     bool takes_over = false;  // replaces another writer at the first claim
     uint64_t keep_ms = 0;     // 0: as the head says
+    uint64_t interval_ms = 0;
     bool has_worked = false;  // an earlier opening has claimed this archive
     bool is_named = true;     // by the program, and not only by the directory
     // Other replicas may be ahead, so it cannot tell up to when its archive is complete.
@@ -90,7 +91,7 @@ class Shipper {
     base::Status send_until(const Journal::Mark& mark);
     base::Status send_changes(Items items, const Journal::Mark& mark);
     base::Status record(const Journal::Mark& mark, bool closes);
-    void date_state(uint64_t now_ms, Outline& own) const;
+    void date_state(uint64_t now_ms, Outline& own);
     base::Status send_state();
     base::Result<Period> write_state(Iterator& all, ObjectsByKey& named);
     base::Result<Period> merge_changes(bool is_full);
@@ -106,7 +107,6 @@ class Shipper {
     FileSender files_;  // knows the blobs of `objects_`, and those that no head names yet
     std::optional<StoredHead> stored_;
     uint64_t claims_ = 0;
-    uint64_t claimed_ms_ = 0;  // the time of the first one
     ObjectsByKey objects_;
     Reading period_time_;  // by the clock of the period of the head
     Lifetime lifetime_;

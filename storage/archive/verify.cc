@@ -45,7 +45,7 @@ Status Verifier::note(const Status& status, uint64_t sequence) {
     if (status.code() != base::Code::corrupt && status.code() != base::Code::not_found)
         return status;
     // The period may have expired since this began.
-    GRAPE_ASSIGN(const StoredHead now, read_head(fetcher_->store(), stop_));
+    GRAPE_ASSIGN(const StoredHead now, read_head_for({.commit = 0}, fetcher_->store(), stop_));
     if (sequence >= now.head.oldest_sequence &&
         std::ranges::count(out_.problems, status.message()) == 0)
         out_.problems.push_back(status.message());

@@ -57,6 +57,15 @@ def restored(address, *options):
             return live(server)
 
 
+def refusal_of_node():
+    done = subprocess.run([built("GRAPE_SERVER"), "node1/db", "--bootstrap", "127.0.0.1", "--port", "0",
+                           "--grpc-port", "0", "--peer-port", "0", "--set", "cluster.p2p.host=127.0.0.1"],
+                          capture_output=True, text=True, check=False, timeout=60,
+                          env=os.environ | {"GRAPE__CLUSTER__TOKEN": "a token for this test"})
+    assert done.returncode != 0
+    return done.stderr
+
+
 def wait_for_archive(node, address):
     wanted = live(node)
     wait_until(lambda: restored(address) == wanted, 60)
@@ -451,6 +460,9 @@ def test_a_time_is_restored_only_if_all_shards_are_complete(folder):
     assert "'c' is complete only until" in grape(*words, code=3) and not os.path.exists("db")
     assert "complete only until" in json.loads(grape(*words, "--partial", "--json"))["warnings"][0]
     assert restored(archive, "--at", idle) == restored(archive) == wanted
+    assert "this node has sent to an archive" in refusal_of_node()
+    with Cluster(folder, size=1, storage__archive="off") as cluster:
+        assert live(cluster[1]) == wanted
 
 
 def test_another_replica_stands_in_for_one_that_cannot_reach_the_store(folder, store):
@@ -478,11 +490,7 @@ def test_a_server_that_becomes_a_cluster_goes_on_archiving(folder):
         db.flush()
         before = now()
         db.collection("c").delete([0])
-    done = subprocess.run([built("GRAPE_SERVER"), "node1/db", "--bootstrap", "127.0.0.1", "--port", "0",
-                           "--grpc-port", "0", "--peer-port", "0", "--set", "cluster.p2p.host=127.0.0.1"],
-                          capture_output=True, text=True, check=False, timeout=60,
-                          env=os.environ | {"GRAPE__CLUSTER__TOKEN": "a token for this test"})
-    assert done.returncode != 0 and "give all nodes that address" in done.stderr
+    assert "give all nodes that address" in refusal_of_node()
     with Cluster(folder, size=1, storage__archive=archive + "?interval=50ms") as cluster:
         upsert(cluster[1], "c", range(10, 12))
         wait_until(lambda: "list of collections" in grape("archive", "list", archive))

@@ -44,6 +44,7 @@ def test_an_opening_without_the_address_continues(background):
     os.remove("elsewhere/link")
     grape("request", "db", UPSERT)
     os.rename("db", "renamed")
+    grapedb.open("db", archive="other").close()
     with grapedb.open("renamed", background=background) as db:
         add(db, 6, 1)
     assert ids_in("archive") == [0, 1, 2, 3, 4, 5, 6, 77]

@@ -9,7 +9,7 @@ import time
 
 import grapedb
 import pytest
-from archive_support import add, content, files_in, grape
+from archive_support import add, content, files_in, grape, refusal
 from server_support import wait_until
 
 
@@ -125,3 +125,24 @@ def test_the_loss_of_a_file_that_has_left_the_disk_fails_a_flush(is_set_back):
         with pytest.raises(grapedb.Error, match="left the disk"):
             db.flush()
         assert check_of(db)["level"] != "healthy"
+
+
+@pytest.mark.extra
+def test_commits_before_the_first_state_of_a_take_over_are_a_gap(store):
+    with grapedb.open("db", archive=store.address) as db:
+        add(db, 0, 5)
+        db.backup("old")
+        add(db, 5, 5)
+    before = now()
+    store.answer = lambda request: (refusal(403, "Refused") if request.path.endswith(".table") and request.method == "PUT"
+                                    else store.forward(request))
+    with grapedb.open("old", archive=store.address + "?take_over=true") as db:
+        add(db, 20, 1)
+        between = now()
+        time.sleep(0.003)
+        add(db, 21, 1)
+    store.answer = store.forward
+    grapedb.open("old").close()
+    assert len(state_of(f"{store.address}?at={before}")) == 10
+    with pytest.raises(grapedb.NotFoundError, match="no moment between"):
+        state_of(f"{store.address}?at={between}")

@@ -133,6 +133,7 @@ Status Archiver::attach() {
                                              .clock = services_.clock,
                                              .takes_over = address_.takes_over,
                                              .keep_ms = address_.keep_ms,
+                                             .interval_ms = address_.interval_ms,
                                              .has_worked = options_.has_worked,
                                              .is_named = !options_.is_remembered,
                                              .is_replica = options_.steering != nullptr};

@@ -42,18 +42,23 @@ Result<uint64_t> stamp_of(const Path& directory, std::string_view own_name) {
     return base::checksum(numbers);
 }
 
+Result<std::string> read_note(const Path& directory) {
+    constexpr uint64_t kBytesMax = 1U << 16;
+    GRAPE_ASSIGN(const File file, File::open(directory / kName, File::Mode::read, nullptr));
+    GRAPE_ASSIGN(const uint64_t size, file.size());
+    std::string bytes(static_cast<size_t>(std::min(size, kBytesMax)), '\0');
+    GRAPE_TRY(file.read_at(0, base::as_mutable_bytes(bytes)));
+    return bytes;
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Binding>> Binding::read(const Path& directory) {
-    constexpr uint64_t kBytesMax = 1U << 16;
     std::unique_ptr<Binding> out(new Binding(directory));
-    const Result<File> file = File::open(directory / kName, File::Mode::read, nullptr);
-    if (file.status().code() == base::Code::not_found) return out;
-    GRAPE_TRY(file.status());
-    GRAPE_ASSIGN(const uint64_t size, file->size());
-    std::string bytes(static_cast<size_t>(std::min(size, kBytesMax)), '\0');
-    GRAPE_TRY(file->read_at(0, base::as_mutable_bytes(bytes)));
-    GRAPE_TRY(out->decode(bytes));
+    const Result<std::string> bytes = read_note(directory);
+    if (bytes.status().code() == base::Code::not_found) return out;
+    GRAPE_TRY(bytes.status());
+    GRAPE_TRY(out->decode(*bytes));
     return out;
 }
 
@@ -78,10 +83,13 @@ Status Binding::decode(std::string_view bytes) {
     GRAPE_ASSIGN(const Attributes own, attributes_of(directory_));
     GRAPE_ASSIGN(const uint64_t own_stamp, stamp_of(directory_, kName));
     const Result<Attributes> there = attributes_of(place_);
-    if (there.ok() && !there->is_same_file(own) && base::exists(Path(place_) / "GRAPE")) {
-        kind_ = Kind::copy;
-    } else if (stamp == own_stamp) {
+    const Result<std::string> other =
+        there.ok() && !there->is_same_file(own) ? read_note(place_) : Status::make_not_found("");
+    // A snapshot of the file system has the stamp too. After a rename, the file there is another.
+    if (stamp == own_stamp && (!other.ok() || *other != bytes)) {
         kind_ = Kind::own;
+    } else if (other.ok()) {
+        kind_ = Kind::copy;
     }
     return {};
 }

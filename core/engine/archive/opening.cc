@@ -51,9 +51,11 @@ Result<bool> number_batches(snapshot::Services& services) {
 }
 
 // The archive may be gone for good, so this cannot fail.
-void leave(const snapshot::Services& services, const std::string& address, uint64_t database_id) {
-    if (!kHasArchives) return;
-    const Result<Address> old = read_for_writing(address);
+void leave(const snapshot::Services& services, const Binding& binding, uint64_t database_id) {
+    if (!kHasArchives || binding.refusal().ok()) return;
+    const Result<Address> old = binding.kind() == Kind::own
+                                    ? read_for_writing(binding.address())
+                                    : Status::make_invalid("this directory may not contact it");
     const Status left =
         old.ok() ? storage::archive::abandon(*old->store, database_id, within_opening(*old))
                  : old.status();
@@ -67,7 +69,7 @@ Result<Opened> open_without(snapshot::Services& services, const ArchiverOptions&
     GRAPE_ASSIGN(const bool was_archived, number_batches(services));
     if (was_archived && binding->kind() == Kind::unknown) binding->assume_archive();
     if (options.address == kOff && binding->kind() != Kind::unknown) {
-        if (binding->kind() == Kind::own) leave(services, binding->address(), options.database_id);
+        leave(services, *binding, options.database_id);
         GRAPE_TRY(binding->set(""));
     }
     return Opened{nullptr, std::move(binding), nullptr};
@@ -89,8 +91,7 @@ Result<Opened> open_with(snapshot::Services& services, ArchiverOptions options, 
     if (binding.kind() == Kind::unknown && !is_of_0_5) GRAPE_TRY(binding.set(""));
     if (binding.kind() == Kind::none) archiver->begin_anew();
     GRAPE_TRY(archiver->claim_at_start(options.has_worked || is_of_0_5));
-    if (binding.kind() == Kind::own && !options.has_worked)
-        leave(services, binding.address(), options.database_id);
+    if (!options.has_worked) leave(services, binding, options.database_id);
     GRAPE_TRY(binding.set(options.is_remembered ? options.address : given.lasting));
     std::shared_ptr<Tier> tier = archiver->tier();
     return Opened{std::move(archiver), nullptr, std::move(tier)};

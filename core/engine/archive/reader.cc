@@ -108,8 +108,10 @@ Result<stored::StoredHead> Reader::await_head() const {
             return newest;
         const stored::Outline& outline = newest.head.period.outline;
         const uint64_t pause_ms =
-            stored::mark_pause_ms(outline.end_ms() - outline.last.wall_ms) + kSlackMs;
-        if (wish.wall_ms > clock.wall_ms() + kSlackMs ||
+            stored::mark_pause_ms(
+                std::max(newest.head.interval_ms, outline.end_ms() - outline.last.wall_ms)) +
+            kSlackMs;
+        if (newest.head.interval_ms > pause_ms || wish.wall_ms > clock.wall_ms() + kSlackMs ||
             clock.wall_ms() > outline.end_ms() + pause_ms ||
             clock.monotonic_us() > begin_us + 1000 * pause_ms)
             return newest;

@@ -79,7 +79,11 @@ Status expire_part(const ClusterArchive::Part& part, bool has_ended, uint64_t ke
 // A deletion that was interrupted has left the note.
 Status expire_former(storage::objects::ObjectStore& store, const PartExpiry& expiry,
                      const Stop& stop) {
-    const Result<stored::StoredHead> former = stored::read_former_head(store, stop);
+    Result<stored::StoredHead> former = stored::read_former_head(store, stop);
+    if (former.status().code() == base::Code::corrupt) {
+        former = stored::StoredHead();
+        former->head.keep_ms = stored::kKeepMs;
+    }
     if (former.status().code() == base::Code::not_found) {
         const Status found = store.get(kEndedName, stop).status();
         if (!found.ok()) return found.code() == base::Code::not_found ? Status() : found;

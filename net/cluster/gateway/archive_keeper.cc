@@ -67,7 +67,7 @@ request::BatchUpdate changes_between(const std::map<uint64_t, std::string>& old,
 
 Status ArchiveKeeper::read_address() {
     using engine::archive::Address;
-    if (host_.options().archive.empty()) return {};
+    if (host_.options().archive.empty()) return host::forget_archive(host_.options());
     if (!engine::archive::kHasArchives) return engine::archive::lacks_archives();
     GRAPE_ASSIGN(address_, Address::read(host_.options().archive, Address::Use::write, 0));
     if (address_.disk_bytes_max != 0 || address_.takes_over)

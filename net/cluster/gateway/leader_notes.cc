@@ -35,10 +35,11 @@ void LeaderNotes::observe_shard(const View& view, GroupId group, bool marks) {
     const bool is_current = lead.term == report->term && report->applied >= lead.commit;
     lead.term = report->term;
     lead.commit = report->commit;
+    lead.last_write = data->last_write();
     if (!is_current) return;
     LastWrite& last = notes_.shards[group];
     last.until_ms = base::Clock::system().wall_ms();
-    const uint64_t index = data->last_write();
+    const uint64_t index = *lead.last_write;
     if (std::exchange(last.index, index) != index) news_ms_ = link::monotonic_ms();
     if (marks) last.overdue_index = std::exchange(lead.marked_index, index);
 }
@@ -50,8 +51,10 @@ void LeaderNotes::forget_old(const View& view, uint64_t wall_ms) {
         if (view.catalogue->find_shard(each.first) != nullptr &&
             view.catalogue->shards.at(each.first).is_listed())
             return false;
-        if (const auto last = notes_.shards.find(each.first); last != notes_.shards.end())
+        if (const auto last = notes_.shards.find(each.first); last != notes_.shards.end()) {
+            last->second.index = *each.second.last_write;
             last->second.is_final = true;
+        }
         news_ms_ = link::monotonic_ms();
         return true;
     });

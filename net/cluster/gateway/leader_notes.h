@@ -27,6 +27,7 @@ class LeaderNotes {
     struct Lead {
         uint64_t term = 0, commit = 0;
         uint64_t marked_index = 0;  // it becomes overdue at the next mark
+        std::shared_ptr<const std::atomic<uint64_t>> last_write;
     };
 
     void observe_shard(const View& view, GroupId group, bool marks);

@@ -186,30 +186,24 @@ Status move_collection(host::Host& host, const Defaults& defaults, const std::st
     return stage_collection(host, defaults, name, source, check);
 }
 
-// The cluster continues the archive of the database, if it has that address. Otherwise the archive
-// must learn that it has ended. Until then, the nodes send nothing, so the newest moment never
-// lacks collections that have not moved yet.
+// The cluster continues the archive of the database, if it has that address. Until then, the nodes
+// send nothing, so the newest moment never lacks collections that have not moved yet.
 Status take_over_archive(const host::Host& host, const base::Path& folder, uint64_t last_commit) {
     using engine::archive::Address;
     using engine::archive::Binding;
     if (!engine::archive::kHasArchives) return {};
     GRAPE_ASSIGN(const auto binding, Binding::read(folder));
     GRAPE_ASSIGN(const auto identity, storage::directory::read_identity(folder));
-    const Result<Address> old = Address::read(binding->address(), Address::Use::write, 0),
-                          own = Address::read(host.options().archive, Address::Use::write, 0);
-    if (binding->kind() == Binding::Kind::own && old.ok() &&
-        (!own.ok() || own->identity != old->identity)) {
-        static_cast<void>(storage::archive::abandon(*old->store, identity.database_id,
-                                                    engine::archive::within_opening(*old)));
-    }
+    const Result<Address> own = Address::read(host.options().archive, Address::Use::write, 0);
     if (!own.ok()) return {};
     Result<storage::archive::StoredHead> found = storage::archive::read_head(*own->store, {});
     if (!found.ok()) return found.status().code() == base::Code::io ? found.status() : Status();
-    const storage::archive::Head& head = found->head;
+    storage::archive::Head& head = found->head;
     const bool is_of_0_5 = binding->kind() == Binding::Kind::unknown && head.lifetime.wall_ms == 0;
     if (head.period.database_id != identity.database_id ||
         last_commit < head.period.outline.last.commit || (binding->refusal().ok() && !is_of_0_5))
         return {};
+    if (last_commit != head.period.outline.last.commit) head.is_closed = false;
     return storage::archive::give_to_cluster(*own->store, *std::move(found),
                                              host.view()->catalogue->cluster_id,
                                              base::Clock::system().wall_ms(), {});

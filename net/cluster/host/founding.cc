@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "core/base/random.h"
+#include "core/engine/archive/address.h"
 #include "core/engine/archive/binding.h"
 #include "net/cluster/commands.h"
 #include "net/cluster/host/questions.h"
@@ -194,6 +195,31 @@ Result<Catalogue> try_to_outlive(link::Network& network, const Options& options,
     return std::move(revival.catalogue);
 }
 
+// Checks the key too. An archive that the cluster does not continue must learn that it has ended.
+Status settle_archive(const Options& options) {
+    using engine::archive::Address;
+    engine::OpenOptions opening;
+    opening.path = options.directory;
+    opening.key = options.key;
+    opening.background = false;
+    opening.logger = options.logger;
+    GRAPE_ASSIGN(const auto database, engine::Database::open(opening));
+    GRAPE_ASSIGN(const engine::Health health, database->health());
+    GRAPE_TRY(database->close());
+    if (!health.archive) return {};
+    if (options.archive.empty() && !options.is_archive_off) {
+        return Status::make_invalid(options.directory, ": its database has an archive; give all ",
+                                    "nodes that address, or the address `off`");
+    }
+    const Result<Address> next = Address::read(options.archive, Address::Use::write, 0);
+    if (next.ok() &&
+        (health.archive->is_unused || next->store->address() == health.archive->address))
+        return {};
+    opening.archive = engine::archive::kOff;
+    GRAPE_ASSIGN(const auto without, engine::Database::open(opening));
+    return without->close();
+}
+
 }  // namespace
 
 // GRAPE moves last, so that a start after a crash continues.
@@ -204,15 +230,9 @@ Status set_database_aside(const Options& options) {
                                     "found a cluster with --bootstrap, but not join one");
     }
     GRAPE_ASSIGN(const base::Path bound, storage::directory::bind_directory(directory, false));
-    GRAPE_ASSIGN(const auto lock, storage::directory::lock_directory(bound));
     const base::Path aside = directory / kSingleFolder;
-    if (!base::exists(aside)) GRAPE_TRY(storage::directory::check_key(bound, options.key));
-    GRAPE_ASSIGN(const auto binding, engine::archive::Binding::read(bound));
-    if (options.archive.empty() && !options.is_archive_off && !binding->refusal().ok()) {
-        return Status::make_invalid(directory, ": its database has the archive ",
-                                    binding->address(),
-                                    "; give all nodes that address, or the address `off`");
-    }
+    if (!base::exists(aside)) GRAPE_TRY(settle_archive(options));
+    GRAPE_ASSIGN(const auto lock, storage::directory::lock_directory(bound));
     GRAPE_TRY(base::make_directory(aside, nullptr));
     for (const char* name :
          {"store", "files", "KEYS", "ARCHIVE", "DELAY", "RESERVE", "GRAPE.upgrade", "GRAPE"}) {

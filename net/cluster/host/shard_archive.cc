@@ -43,6 +43,20 @@ Status note_new_part(const base::Path& directory, const std::string& archive, Gr
 
 }  // namespace
 
+Status forget_archive(const Options& options) {
+    const base::Path shards = options.directory / "shards";
+    GRAPE_ASSIGN(const std::vector<std::string> names, base::list_directory(shards, nullptr));
+    for (const std::string& name : names) {
+        if (!base::exists(note_in(shards / name))) continue;
+        if (!options.is_archive_off) {
+            return Status::make_invalid("storage.archive: required, because this node has sent to ",
+                                        "an archive; name its address, or the address `off`");
+        }
+        GRAPE_TRY(base::remove_file(note_in(shards / name), nullptr));
+    }
+    return {};
+}
+
 // The replica must work whatever has happened to the archive.
 Result<std::unique_ptr<engine::Database>> ShardData::open_database(engine::OpenOptions options) {
     options.archive = own_part(directory_, node_.archive);

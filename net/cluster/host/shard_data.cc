@@ -156,7 +156,7 @@ Status ShardData::open() {
     GRAPE_ASSIGN(std::shared_ptr<engine::Database> database, open_database(options));
     GRAPE_TRY(database->sync());
     GRAPE_ASSIGN(applied_, database->last_commit());
-    last_write_ = applied_;
+    *last_write_ = applied_;
     return publish(std::move(database));
 }
 
@@ -218,7 +218,7 @@ Status ShardData::apply(const Job& job, std::vector<raft::Data>& results) {
             continue;
         }
         const uint64_t begin_us = now_us(), period = period_;
-        if (entry.command != nullptr) last_write_ = index;
+        if (entry.command != nullptr) *last_write_ = index;
         GRAPE_ASSIGN(const raft::Data result, run(entry));
         busy_us_ += now_us() - begin_us;
         GRAPE_ASSIGN(applied_, current()->database->last_commit());

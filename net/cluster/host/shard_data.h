@@ -55,6 +55,10 @@ struct KeptCommit {
     uint64_t index = 0;
 };
 
+// For a node without an archive: fails if one of its replicas has sent to one, unless the operator
+// has turned it off.
+base::Status forget_archive(const Options& options);
+
 class ShardData {
   public:
     ShardData(base::Path directory, Surroundings node)
@@ -75,8 +79,8 @@ class ShardData {
     // this.
     void allow_sending(bool is_allowed) const { steering_->may_send = is_allowed; }
     uint64_t applied() const { return applied_; }
-    // Any thread may call it. The entries after this one have changed no data.
-    uint64_t last_write() const { return last_write_; }
+    // The entries after this one have changed no data. It stays readable when the replica is gone.
+    std::shared_ptr<const std::atomic<uint64_t>> last_write() const { return last_write_; }
     // A refused command is only a result. After an error, the job can be repeated if the database
     // is closed first. Adds the result of each entry, up to the one that has failed.
     base::Status apply(const Job& job, std::vector<raft::Data>& results);
@@ -167,7 +171,8 @@ class ShardData {
     const std::shared_ptr<engine::archive::Steering> steering_ =
         std::make_shared<engine::archive::Steering>(false);
     uint64_t applied_ = 0, memory_bytes_max_ = 0;
-    std::atomic<uint64_t> last_write_ = 0;
+    const std::shared_ptr<std::atomic<uint64_t>> last_write_ =
+        std::make_shared<std::atomic<uint64_t>>(0);
     std::optional<payload::PointId> trimmed_;  // all points before it belong to this shard
     std::vector<std::shared_ptr<Half>> halves_;
     mutable std::atomic<uint64_t> busy_us_ = 0, read_us_ = 0;
