@@ -45,7 +45,7 @@ base::Status check_before_creating(const OpenOptions& options) {
                          !names_archive(options.path.text()) &&
                          !base::exists(options.path / "GRAPE");
     base::Status checked =
-        creates ? archive::check_for_new_database(options.archive) : base::Status();
+        creates ? archive::check_for_new_database(options.archive, options.logger) : base::Status();
     // Another process may have created both meanwhile.
     return checked.ok() || base::exists(options.path / "GRAPE") ? base::Status() : checked;
 }

@@ -59,7 +59,7 @@ def restored(address, *options):
 
 def refusal_of_node():
     done = subprocess.run([built("GRAPE_SERVER"), "node1/db", "--bootstrap", "127.0.0.1", "--port", "0",
-                           "--grpc-port", "0", "--peer-port", "0", "--set", "cluster.p2p.host=127.0.0.1"],
+                           "--grpc-port", "0", "--set", "cluster.p2p.host=127.0.0.1"],
                           capture_output=True, text=True, check=False, timeout=60,
                           env=os.environ | {"GRAPE__CLUSTER__TOKEN": "a token for this test"})
     assert done.returncode != 0

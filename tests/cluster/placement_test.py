@@ -206,6 +206,7 @@ def centroids_spare_shards_and_keep_the_recall(folder):
         assert node.send("DELETE", "/collections/typical").result
         assert node.send("PUT", "/collections/c/points", {"points": points[:3]}).result
         assert len(asked_shards(node, {"query": vector()})[0]) == 3  # the nearest shards have too few
+        assert restore(node, "few", take_snapshot(node, "/collections/c")).result and node.count("few") == 3
         for batch in (points, [each | {"vector": vector()} for each in points]):
             assert node.send("PUT", "/collections/c/points", {"points": batch}).result
         assert node.count() == len(points)

@@ -124,12 +124,14 @@ Result<Opened> open_for(snapshot::Services& services, ArchiverOptions options) {
                        : open_without(services, options, std::move(binding));
 }
 
-Status check_for_new_database(const std::string& address) {
+Status check_for_new_database(const std::string& address, const base::Logger& logger) {
     if (!kHasArchives || address == kOff) return {};
     GRAPE_ASSIGN(const Address given, read_for_writing(address));
     if (given.takes_over) return {};
     const Status is_free = storage::archive::check_is_free(*given.store, {});
-    return is_free.ok() ? is_free : is_free.with_context("archive");
+    if (is_free.ok()) return {};
+    if (!given.warning.empty()) base::log(logger, base::LogLevel::warning, given.warning);
+    return is_free.with_context("archive");
 }
 
 }  // namespace grape::engine::archive

@@ -19,6 +19,6 @@ struct Opened {
 base::Result<Opened> open_for(snapshot::Services& services, ArchiverOptions options);
 
 // Call it before a database is created, so that a refusal leaves no empty one behind.
-base::Status check_for_new_database(const std::string& address);
+base::Status check_for_new_database(const std::string& address, const base::Logger& logger);
 
 }  // namespace grape::engine::archive

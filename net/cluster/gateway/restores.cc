@@ -6,6 +6,7 @@
 #include "core/engine/archive/address.h"
 #include "core/engine/archive/binding.h"
 #include "core/engine/snapshot/vector_model.h"
+#include "net/cluster/gateway/regions.h"
 #include "net/cluster/gateway/sharded.h"
 #include "net/cluster/host/founding.h"
 #include "net/cluster/host/transfer.h"
@@ -149,7 +150,18 @@ Status stage_collection(host::Host& host, const Defaults& defaults, const std::s
     FinishRestore finish;
     for (const reply::Alias& each : found.aliases) finish.aliases.push_back(each.first);
     const auto stage = [&](const Context& context) {
-        return create_collection(context, create, defaults, &sample).status();
+        Status created = create_collection(context, create, defaults, &sample).status();
+        request::CreateCollection plain = create;
+        std::optional<base::JsonValue>& settings = plain.config.qdrant_settings;
+        const auto is_placement = [](const auto& each) { return each.first == kPlacementSetting; };
+        if (created.reason() != base::Reason::too_small || !settings ||
+            std::erase_if(settings->members(), is_placement) == 0)
+            return created;
+        base::log(
+            host.options().logger, base::LogLevel::warning,
+            base::cat("'", name, "' has too few vectors to learn its centroids again, so its ",
+                      "points are placed by their ids"));
+        return create_collection(context, plain, defaults, &sample).status();
     };
     return stage_and_finish(host, source, name, info, finish, stage, check);
 }

@@ -220,7 +220,8 @@ void Life::check_times() {
                         : state.contains("was set back") || state.contains("no moment between");
         EXPECT_TRUE(is_refused && (wall_ms < doubtful_until_ms_ || !is_healthy()))
             << base::time_text(wall_ms) << ": " << state.substr(0, 300) << '\n'
-            << *describe_archive(archive_, "", false);
+            << *describe_archive(archive_, "", false) << '\n'
+            << testing::PrintToString(*base::list_directory(archive_ + "/periods", nullptr));
     }
 }
 
