@@ -65,7 +65,7 @@ Object read_object(ByteReader& in) {
 
 uint64_t flags_of(const Outline& outline) {
     return uint64_t{outline.follows_gap} | uint64_t{outline.begins_anew} << 1 |
-           uint64_t{outline.is_behind} << 2 | uint64_t{outline.follows_behind} << 3;
+           uint64_t{outline.follows_behind} << 2;
 }
 
 // Format 1 ends after the flags.
@@ -74,8 +74,7 @@ Outline read_outline(const std::function<uint64_t()>& next) {
     const uint64_t flags = next();
     out.follows_gap = (flags & 1) != 0;
     out.begins_anew = (flags & 2) != 0;
-    out.is_behind = (flags & 4) != 0;
-    out.follows_behind = (flags & 8) != 0;
+    out.follows_behind = (flags & 4) != 0;
     return out;
 }
 
@@ -84,8 +83,8 @@ void append_times(std::string& out, const Head& head) {
     const Lifetime& life = head.lifetime;
     append_numbers(
         out, {head.period.outline.run_ms, head.period.outline.until_ms, uint64_t{head.is_closed},
-              head.audit_sequence, head.taken_ms, head.interval_ms, life.run_ms, life.wall_ms,
-              life.behind_ms, life.behind_run_ms, life.pauses.size()});
+              head.audit_sequence, head.taken_ms, head.interval_ms, head.set_back_ms, life.run_ms,
+              life.wall_ms, life.behind_ms, life.behind_run_ms, life.pauses.size()});
     for (const Lifetime::Pause& each : life.pauses)
         append_numbers(out, {each.run_ms, each.length_ms});
 }
@@ -94,7 +93,8 @@ void read_times(ByteReader& in, Head& out) {
     out.period.outline.run_ms = in.varint();
     out.period.outline.until_ms = in.varint();
     out.is_closed = in.varint() != 0;
-    for (uint64_t* const each : {&out.audit_sequence, &out.taken_ms, &out.interval_ms})
+    for (uint64_t* const each :
+         {&out.audit_sequence, &out.taken_ms, &out.interval_ms, &out.set_back_ms})
         *each = in.varint();
     out.lifetime = {in.varint(), in.varint(), in.varint(), in.varint()};
     for (uint64_t left = in.varint(); left != 0 && in.ok(); --left)

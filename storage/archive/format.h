@@ -62,12 +62,11 @@ struct Outline {
     uint64_t first_sequence = 0, last_sequence = 0;
     uint64_t made_ms = 0;  // when it began anew, or else when the period before ended
     Moment first, last;
-    bool follows_gap = false;  // commits before `first` may never have reached the archive
-    bool begins_anew = false;  // its first state was not made from the period before
-    // Whether the clock had last jumped back, in this period and in the one before.
-    bool is_behind = false, follows_behind = false;
-    uint64_t run_ms = 0;    // Lifetime::run_ms when it began
-    uint64_t until_ms = 0;  // no commit followed `last` up to this time; 0: not known
+    bool follows_gap = false;     // commits before `first` may never have reached the archive
+    bool begins_anew = false;     // its first state was not made from the period before
+    bool follows_behind = false;  // the jump before it may be the correction of a clock
+    uint64_t run_ms = 0;          // Lifetime::run_ms when it began
+    uint64_t until_ms = 0;        // no commit followed `last` up to this time; 0: not known
 
     uint64_t end_ms() const { return std::max(last.wall_ms, until_ms); }
     // Whether nothing is missing between `before` and this period.
@@ -119,6 +118,8 @@ struct Head {
     uint64_t audit_sequence = 0;  // the periods from here on are checked next
     uint64_t taken_ms = 0;        // when `next` became another database's state
     uint64_t interval_ms = 0;     // for which the writer lets a commit wait
+    uint64_t set_back_ms =
+        0;  // by how much the times of the periods have gone back, and not forward again
     Lifetime lifetime;
 };
 

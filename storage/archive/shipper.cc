@@ -28,6 +28,14 @@ uint64_t time_after(uint64_t end_ms, uint64_t wall_ms) {
     return wall_ms + Reading::kJumpMs < end_ms ? wall_ms : std::max(wall_ms, end_ms);
 }
 
+// Notes a step between the times of two periods. Returns whether it may correct earlier steps back.
+bool note_step(uint64_t from_ms, uint64_t to_ms, uint64_t& set_back_ms) {
+    if (to_ms < from_ms) set_back_ms += from_ms - to_ms;
+    if (set_back_ms == 0 || to_ms <= from_ms + set_back_ms / 2) return false;
+    set_back_ms -= std::min(set_back_ms, to_ms - from_ms);
+    return true;
+}
+
 }  // namespace
 
 Shipper::Shipper(std::shared_ptr<objects::ObjectStore> store, std::shared_ptr<Journal> journal,
@@ -206,9 +214,11 @@ Status Shipper::follow_clock(const Reading& time, uint64_t wall_ms) {
         GRAPE_TRY(begin_period(std::move(period), stored_->head));
     } else {
         // It has no commit of its own, so its times only become part of the pause.
+        const bool corrects = note_step(own.outline.end_ms(), wall_ms, stored_->head.set_back_ms);
+        if (corrects && own.outline.made_ms <= own.outline.first.wall_ms)
+            own.outline.follows_behind = true;
         own.outline.first.wall_ms = own.outline.last.wall_ms = wall_ms;
         own.outline.until_ms = 0;
-        own.outline.is_behind = false;
         for (Change& each : own.changes) each.last = own.outline.last;
     }
     period_time_ = time;
@@ -304,11 +314,8 @@ Status Shipper::begin_period(Period period, Head next) {
         finished.keep_ms = next.keep_ms;
         // The time after the last commit moves to the period that begins with that commit.
         if (period.outline.until_ms != 0) finished.period.outline.until_ms = 0;
-        const uint64_t end_ms = finished.period.outline.end_ms(),
-                       begin_ms = period.outline.first.wall_ms;
-        period.outline.follows_behind = old.outline.is_behind;
-        period.outline.is_behind =
-            begin_ms < end_ms || (old.outline.is_behind && begin_ms <= end_ms + Reading::kJumpMs);
+        period.outline.follows_behind = note_step(finished.period.outline.end_ms(),
+                                                  period.outline.first.wall_ms, next.set_back_ms);
         GRAPE_TRY(store_->put(finished.period.outline.name(), encode_head(finished), stop_));
     }
     next.period = std::move(period);

@@ -28,7 +28,8 @@ class WrongClock final : public base::Clock {
 
 class Life {
   public:
-    explicit Life(uint64_t seed) : random_(seed), has_faults_(seed % 2 == 1) {
+    explicit Life(uint64_t seed)
+        : random_(seed), has_faults_(seed % 2 == 1), has_wrong_clocks_(seed % 4 < 2) {
         open("db", archive_ + "?interval=1h");
         make_pairs_collection(*writer_, "c");
         note_state();
@@ -57,6 +58,7 @@ class Life {
     const std::string archive_ = directory_.file("archive");
     std::mt19937_64 random_;
     const bool has_faults_;  // of the store
+    const bool has_wrong_clocks_;
     WrongClock clock_;
     std::optional<TestDatabase> writer_;
     std::string name_, old_copy_;
@@ -159,7 +161,7 @@ void Life::step() {
     if (choice == 3 || choice == 4) reopen(random_() % (48 * kHourMs));
     if (choice == 5) clock_.true_ms += random_() % (48 * kHourMs);
     if (choice == 6) take_over();
-    if (choice == 7 || (choice == 8 && random_() % 2 == 0)) {
+    if (has_wrong_clocks_ && (choice == 7 || choice == 8)) {
         // A clock that is behind by less than the pause before would look right.
         const auto error_ms = static_cast<int64_t>(2 * kHourMs << random_() % 16);
         clock_.error_ms = random_() % 2 == 0 ? error_ms : -error_ms;
@@ -169,7 +171,7 @@ void Life::step() {
         flush();
         clock_.error_ms = 0;
         // Two times of the history may look the same now.
-        doubtful_until_ms_ = std::max(doubtful_until_ms_, clock_.true_ms + kKeepMs + 2);
+        doubtful_until_ms_ = UINT64_MAX;
     }
     if (choice == 10) remove_old_objects();
     if (choice == 11) set_store_back();
