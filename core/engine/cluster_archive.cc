@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <charconv>
 #include <set>
-#include <thread>
 
 #include "core/base/datetime.h"
 #include "core/base/random.h"
 #include "core/base/split.h"
 #include "core/engine/database.h"
 #include "core/rest/url.h"
+#include "storage/objects/pause.h"
 
 namespace grape::engine::archive {
 
@@ -288,7 +288,7 @@ Result<std::vector<ClusterArchive::Collection>> ClusterArchive::collections(cons
         GRAPE_ASSIGN(std::vector<Collection> all, find_collections(key, only));
         const auto has_end = [](const Collection& each) { return each.ends_ms.has_value(); };
         if (std::ranges::none_of(all, has_end) || !is_news_due() || look == kLooksMax) return all;
-        std::this_thread::sleep_for(std::chrono::milliseconds(500));
+        GRAPE_TRY(storage::objects::pause_for(500, stop_));
         parts_.clear();
     }
 }

@@ -39,7 +39,8 @@ void Lifetime::take_back(uint64_t length_ms) {
         if (nearest->length_ms < length_ms / 2) break;
         const uint64_t taken_ms = std::min(length_ms, nearest->length_ms);
         length_ms -= taken_ms;
-        if ((nearest->length_ms -= taken_ms) == 0) pauses.erase(nearest);
+        nearest->length_ms -= taken_ms;
+        if (nearest->length_ms == 0) pauses.erase(nearest);
     }
     if (behind_ms == 0) behind_run_ms = run_ms;
     behind_ms += length_ms;

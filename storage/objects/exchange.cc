@@ -6,6 +6,7 @@
 #include "core/base/random.h"
 #include "core/http_client/address.h"
 #include "storage/objects/digests.h"
+#include "storage/objects/pause.h"
 #include "storage/objects/xml.h"
 
 namespace grape::storage::objects {
@@ -29,21 +30,11 @@ bool has_only(std::string_view text, std::string_view others) {
 
 // The random part keeps clients from coming back together.
 Status pause_before(uint32_t attempt, int64_t retry_after_s, const Stop& stop) {
-    constexpr uint64_t kFirstMs = 200, kMostMs = 20'000, kStepMs = 20;
+    constexpr uint64_t kFirstMs = 200, kMostMs = 20'000;
     const uint64_t most_ms = std::min(kFirstMs << std::min(2 * (attempt - 1), 10U), kMostMs);
     GRAPE_ASSIGN(const uint64_t random, base::random_id());
     const auto asked_ms = static_cast<uint64_t>(std::clamp<int64_t>(retry_after_s, 0, 20)) * 1000;
-    const base::Clock& clock = base::Clock::system();
-    const uint64_t end_us =
-        clock.monotonic_us() + 1000 * std::max(asked_ms, most_ms / 2 + random % (most_ms / 2));
-    base::Mutex mutex;
-    base::Condition never;
-    while (clock.monotonic_us() < end_us) {
-        GRAPE_TRY(check(stop));
-        const base::MutexLock lock(mutex);
-        never.wait_for(mutex, std::chrono::milliseconds(kStepMs));
-    }
-    return {};
+    return pause_for(std::max(asked_ms, most_ms / 2 + random % (most_ms / 2)), stop);
 }
 
 }  // namespace

@@ -134,8 +134,8 @@ def test_commits_before_the_first_state_of_a_take_over_are_a_gap(store):
         db.backup("old")
         add(db, 5, 5)
     before = now()
-    store.answer = lambda request: (refusal(403, "Refused") if request.path.endswith(".table") and request.method == "PUT"
-                                    else store.forward(request))
+    store.answer = lambda request: (
+        refusal(403, "Refused") if request.method == "PUT" and ".table" in request.path else store.forward(request))
     with grapedb.open("old", archive=store.address + "?take_over=true") as db:
         add(db, 20, 1)
         between = now()

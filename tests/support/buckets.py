@@ -58,8 +58,8 @@ def is_listening(port: int) -> bool:
 def seaweedfs(parent: str) -> Iterator[int]:
     """Yields the port of a store with BUCKET, whose files are in `parent`."""
     with contextlib.ExitStack() as probes:
-        ports = {f"{server}.port{protocol}": probes.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1]
-                 for server in ("master", "volume", "filer", "s3") for protocol in ("", ".grpc")}
+        ports = {f"{server}.port{kind}": probes.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1]
+                 for server in ("master", "volume", "filer", "s3") for kind in ("", ".grpc")}
     user = {"name": ACCESS_KEY, "credentials": [{"accessKey": ACCESS_KEY, "secretKey": SECRET_KEY}],
             "actions": ["Admin", "Read", "List", "Write"]}
     Path(parent, "users.json").write_text(json.dumps({"identities": [user]}))

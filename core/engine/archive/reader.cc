@@ -1,11 +1,10 @@
 #include "core/engine/archive/reader.h"
 
-#include <thread>
-
 #include "core/base/system/machine.h"
 #include "storage/archive/archived_files.h"
 #include "storage/archive/moments.h"
 #include "storage/blobs/blob_disk.h"
+#include "storage/objects/pause.h"
 
 namespace grape::engine::archive {
 
@@ -115,7 +114,7 @@ Result<stored::StoredHead> Reader::await_head() const {
             clock.wall_ms() > outline.end_ms() + pause_ms ||
             clock.monotonic_us() > begin_us + 1000 * pause_ms)
             return newest;
-        std::this_thread::sleep_for(std::chrono::milliseconds(250));
+        GRAPE_TRY(storage::objects::pause_for(250, stop_));
     }
 }
 
