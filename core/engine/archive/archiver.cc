@@ -228,17 +228,21 @@ Status Archiver::send(const Round& round) {
     constexpr uint64_t kUpkeepUs = kSecondUs / 5;
     if (!may_send()) return Status::make_busy("this replica must not be archived yet");
     const bool is_replica = options_.steering != nullptr;
-    const bool has_news = journal_->backlog().since_us.has_value();
-    const bool marks = !round.is_last && (round.is_asked || has_news || real_us() >= mark_us_);
+    const bool has_backlog = journal_->backlog().since_us.has_value();
+    const bool marks = !round.is_last && (round.is_asked || has_backlog || real_us() >= mark_us_);
     GRAPE_TRY(repeated_once([&] { return shipper_->ship(marks); }));
     const uint64_t now_us = real_us(), interval_us = address_.interval_ms * 1000;
+    // A batch can come between the look at the backlog and the shipment.
+    const bool has_news =
+        std::exchange(sent_batch_, shipper_->head()->batch) != shipper_->head()->batch;
     if (has_news) {
         news_us_ = now_us;
         // Readers load all changes of a period, and it expires only after it has ended.
         tidy_us_ = now_us + std::min(shipper_->head()->keep_ms * 250, 60 * kSecondUs);
     }
     const uint64_t pause_us = 1000 * storage::archive::mark_pause_ms((now_us - news_us_) / 1000);
-    if (marks) mark_us_ = is_replica ? kNeverUs : now_us + std::max(interval_us, pause_us);
+    if (marks || has_news)
+        mark_us_ = is_replica ? kNeverUs : now_us + std::max(interval_us, pause_us);
     services_.retry_removals();
     GRAPE_TRY(shrink());
     GRAPE_TRY(tidy(round));

@@ -99,7 +99,7 @@ class Archiver {
     // Only the thread uses these while it runs.
     std::unique_ptr<storage::archive::Shipper> shipper_;
     std::unique_ptr<Upkeep> upkeep_;
-    uint64_t seen_bytes_ = 0, tidy_us_ = UINT64_MAX, retry_us_ = 0;
+    uint64_t seen_bytes_ = 0, sent_batch_ = 0, tidy_us_ = UINT64_MAX, retry_us_ = 0;
     uint64_t news_us_ = 0, mark_us_ = 0;  // of the last batch, and for the next mark of the time
     uint32_t failures_ = 0;
 
