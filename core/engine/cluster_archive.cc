@@ -297,8 +297,13 @@ Result<std::vector<ClusterArchive::Collection>> ClusterArchive::find_collections
     const std::string& key, std::string_view only) {
     GRAPE_ASSIGN(const std::optional<List> list, read_list(wanted_ms(), key));
     if (!list) {
-        return Status::make_not_found(given_.store->address(), ": has no moment",
-                                      given_.wish.wall_ms ? " up to that time" : " yet");
+        const auto former = stored::read_former_head(*given_.store, stop_);
+        return Status::make_not_found(
+            given_.store->address(), ": has no moment",
+            given_.wish.wall_ms ? " up to that time" : " yet",
+            former.ok() ? cat(", except those of the single database until ",
+                              base::time_text(former->head.period.outline.end_ms()))
+                        : "");
     }
     std::vector<Collection> out;
     for (const auto& [name, record] : list->records) {

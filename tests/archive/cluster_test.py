@@ -493,7 +493,6 @@ def test_a_server_that_becomes_a_cluster_goes_on_archiving(folder):
     assert "give all nodes that address" in refusal_of_node()
     with Cluster(folder, size=1, storage__archive=archive + "?interval=50ms") as cluster:
         upsert(cluster[1], "c", range(10, 12))
-        wait_until(lambda: "list of collections" in grape("archive", "list", archive))
         assert len(wait_for_archive(cluster[1], archive)["c"][0]) == 6
         assert len(restored(archive, "--at", before)["c"][0]) == 5
         words = "restore", archive, url_of(cluster[1]), "--at", before, "--collection", "c", "--missing"

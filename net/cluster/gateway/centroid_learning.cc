@@ -272,10 +272,10 @@ Result<Centroids> Learner::learn() {
         points.add(out_.code_of(values));
     }));
     if (points.size() < regions * kPointsPerCellMin) {
-        const uint64_t needed = regions * kPointsPerCellMin * 5 / 4;
+        if (sample_.is_too_small != nullptr) *sample_.is_too_small = true;
         return Status::make_invalid("placement.sample: '", sample_.collection, "' has ", ids.size(),
-                                    " vectors, but ", regions, " shards need at least ", needed)
-            .because(base::Reason::too_small, ids.size(), needed);
+                                    " vectors, but ", regions, " shards need at least ",
+                                    regions * kPointsPerCellMin * 5 / 4);
     }
     make_cells(points,
                std::clamp<size_t>(points.size() / (2 * kPointsPerCellMin), regions, cells_max));

@@ -8,7 +8,8 @@ namespace grape::net::cluster::gateway {
 
 struct Sample {
     Place place;
-    std::string collection;  // empty: the one that the placement names
+    std::string collection;        // empty: the one that the placement names
+    bool* is_too_small = nullptr;  // is set if learning fails for that reason; may be null
 };
 
 struct LearningOptions {

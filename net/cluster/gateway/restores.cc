@@ -146,17 +146,16 @@ Status stage_collection(host::Host& host, const Defaults& defaults, const std::s
     GRAPE_ASSIGN(const auto info, get_from(source, request::GetCollection{name}));
     GRAPE_ASSIGN(const auto create, creation_like(info, name));
     GRAPE_ASSIGN(const auto found, get_from(source, request::GetAliases{name}));
-    const Sample sample = {source, name};
+    bool is_too_small = false;
+    const Sample sample = {source, name, &is_too_small};
     FinishRestore finish;
     for (const reply::Alias& each : found.aliases) finish.aliases.push_back(each.first);
     const auto stage = [&](const Context& context) {
         Status created = create_collection(context, create, defaults, &sample).status();
+        if (!is_too_small) return created;
         request::CreateCollection plain = create;
-        std::optional<base::JsonValue>& settings = plain.config.qdrant_settings;
-        const auto is_placement = [](const auto& each) { return each.first == kPlacementSetting; };
-        if (created.reason() != base::Reason::too_small || !settings ||
-            std::erase_if(settings->members(), is_placement) == 0)
-            return created;
+        std::erase_if(plain.config.qdrant_settings->members(),
+                      [](const auto& each) { return each.first == kPlacementSetting; });
         base::log(
             host.options().logger, base::LogLevel::warning,
             base::cat("'", name, "' has too few vectors to learn its centroids again, so its ",

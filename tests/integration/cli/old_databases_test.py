@@ -72,10 +72,18 @@ def old_databases_give_the_same_answers_and_accept_writes(folder):
             grape(version, "archive", "verify", "backup")
             (version / "restored").mkdir()
             grape(version, "restore", "backup", "restored/db")
+        if (version / "backup").exists():
+            grape(version / "closed", "erase-deleted", "db", code=4, text="had one")
+            os.environ["GRAPE_ARCHIVE"] = "../backup" if has_backup else "off"
+            grape(version / "closed", "request", "db", '{"get_collections": {}}')
+            del os.environ["GRAPE_ARCHIVE"]
         for state in (*STATES, *["restored"] * has_backup):
             for each, old, new in zip(requests, results, request(version / state, *requests), strict=True):
                 expect_same(old, new, f"{archive.name}, {state}, {each!s:.200}: result")
             grape(version / state, "verify", "db")
+        if has_backup:  # it has been continued
+            grape(version, "archive", "verify", "backup")
+            assert len({grape(version, "count", each, "all").out for each in ("backup", "closed/db")}) == 1
 
 
 def kill_after(directory, requests):

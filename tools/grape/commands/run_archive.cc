@@ -275,7 +275,11 @@ support::Exit restore_cluster(const syntax::Arguments& arguments, const support:
     size_t wanted = 0, count = 1;
     for (const support::Json& each : report["collections"].elements()) {
         if (arguments.has("collection") && !is_named(each, arguments.text("collection"))) continue;
-        for (const support::Json& warning : each["warnings"].elements()) warn(warning.text());
+        for (const support::Json& warning : each["warnings"].elements()) {
+            if (arguments.has("collection") && !each["complete"].boolean())
+                throw support::Failure(support::Exit::not_found, warning.text(), GRAPE_E_NOT_FOUND);
+            warn(warning.text());
+        }
         if (const auto end = each.find("ends"))
             warn(support::cat("'", each["name"].text(), "' is complete only until ", end->text()));
         if (each["complete"].boolean()) names.push_back(each["name"].text());
