@@ -57,8 +57,8 @@ class ColdNodes {
         : segment_(segment),
           codes_(segment.codes()),
           code_bytes_(segment.shape().code_bytes()),
-          page_shift_(std::bit_width(kSketchPageBytes / 2 /
-                                     std::max<size_t>(segment.sketches().stride(), 1))) {}
+          page_shift_(static_cast<int>(std::bit_width(
+              kSketchPageBytes / 2 / std::max<size_t>(segment.sketches().stride(), 1)))) {}
 
     const BlockShape& shape() const { return segment_.block_shape(); }
     bool links(uint32_t node, const uint8_t** out) {
