@@ -2,7 +2,9 @@
 #include "capi/guard.h"
 #include "capi/options.h"
 #include "capi/requests.h"
+#include "capi/temporary_folder.h"
 #include "storage/crypto/placeholder.h"
+#include "storage/directory/snapshot_file.h"
 
 namespace grape::capi {
 
@@ -31,15 +33,8 @@ Status BackUp::run(shared::Runner& runner) const {
 
 namespace {
 
-Status back_up(const grape_db* db, const char* path, const grape_backup_options* given) {
-    GRAPE_TRY(check_directory(path));
-    if (given != nullptr) GRAPE_TRY(check_size(*given, "grape_backup_options"));
-    const grape_backup_options known = copy_options(given);
-    if (known.flags != 0) {
-        return Status::make_unsupported("options.flags: ", known.flags,
-                                        " is not supported by this version");
-    }
-    GRAPE_ASSIGN(const std::string absolute, absolute_path(path));
+Status back_up_to_directory(const grape_db* db, const std::string& absolute,
+                            const grape_backup_options& known) {
     GRAPE_ASSIGN(const std::string key, read_key(known.key));
     GRAPE_TRY(storage::crypto::check_new_key(key));
     GRAPE_ASSIGN(const Call call, Call::enter(db));
@@ -53,6 +48,41 @@ Status back_up(const grape_db* db, const char* path, const grape_backup_options*
     options.progress = [&](uint64_t done, uint64_t total) { return operation.report(done, total); };
     GRAPE_TRY(stopper.check());
     return link->back_up(options, [&stopper] { return stopper.check(); });
+}
+
+// The file gets its name when it is complete and durable.
+Status back_up_to_file(const grape_db* db, const base::Path& path,
+                       const grape_backup_options& known) {
+    if (base::exists(path))
+        return Status::make_exists(path, ": exists already").with_detail(base::Detail::database);
+    GRAPE_ASSIGN(const std::unique_ptr<TemporaryFolder> folder,
+                 TemporaryFolder::make(path.text() + ".unfinished"));
+    const base::Path copy = (folder->path() / "database").text();
+    GRAPE_TRY(back_up_to_directory(db, copy.text(), known));
+    // The copy is no more open than its source, apart from the folder that hides it.
+    const base::Path part = base::Path((folder->path() / "file").text()).for_copy_of(copy);
+    GRAPE_ASSIGN(base::File file, base::File::open(part, base::File::Mode::create, nullptr));
+    uint64_t size = 0;
+    GRAPE_TRY(storage::directory::pack_directory(copy, [&](std::string_view bytes) {
+        return file.write_at(std::exchange(size, size + bytes.size()), base::as_bytes(bytes));
+    }));
+    GRAPE_TRY(file.sync());
+    file.close();
+    GRAPE_TRY(base::rename_to_new(part, path));
+    return base::sync_directory(path.parent(), nullptr);
+}
+
+Status back_up(const grape_db* db, const char* path, const grape_backup_options* given) {
+    GRAPE_TRY(check_directory(path));
+    if (given != nullptr) GRAPE_TRY(check_size(*given, "grape_backup_options"));
+    const grape_backup_options known = copy_options(given);
+    if ((known.flags & ~uint32_t{GRAPE_BACKUP_ONE_FILE}) != 0) {
+        return Status::make_unsupported("options.flags: ", known.flags,
+                                        " is not supported by this version");
+    }
+    GRAPE_ASSIGN(const std::string absolute, absolute_path(path));
+    return known.flags != 0 ? back_up_to_file(db, absolute, known)
+                            : back_up_to_directory(db, absolute, known);
 }
 
 }  // namespace
@@ -76,8 +106,6 @@ Status RestoreCollection::run(shared::Runner& runner) const {
     engine::OpenOptions from;
     from.path = base::Path(source).read_only();
     if (key != nullptr) from.key = key;
-    constexpr uint64_t kPageBytesMax = 300u << 20;  // enough for the largest point
-    from.sizes.reply_bytes_max = kPageBytesMax;
     return runner.restore_collection(from, collection, new_name != nullptr ? new_name : collection);
 }
 

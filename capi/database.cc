@@ -43,7 +43,7 @@ Status set_path(const char* path, uint64_t flags, engine::OpenOptions& options) 
     GRAPE_TRY(check_path(path));
     options.path = read_only ? base::Path(path).read_only() : path;
     // Each reader opens the files itself.
-    if (read_only || engine::names_archive(path)) options.shared = false;
+    if (read_only || engine::is_always_read_only(path)) options.shared = false;
     if (!options.shared) return {};
     // Other processes get messages with this path, and may have another working directory.
     GRAPE_ASSIGN(options.path, absolute_path(path));
@@ -63,7 +63,7 @@ Result<engine::OpenOptions> engine_options(const char* path, const grape_open_op
     if (given.group_delay_ms != 0) options.group_delay_ms = given.group_delay_ms;
     GRAPE_ASSIGN(options.key, read_key(given.key));
     if (options.create_if_missing && !options.path.is_read_only() &&
-        !base::exists(options.path / "KEYS") && !engine::names_archive(options.path.text()))
+        !base::exists(options.path / "KEYS") && !engine::is_always_read_only(options.path.text()))
         GRAPE_TRY(storage::crypto::check_new_key(options.key));
     if (given.archive != nullptr) {
         if (*given.archive == '\0' || !base::is_utf8(given.archive))

@@ -3,6 +3,7 @@ capi_sources = files(
   'backup.cc', 'buffer.cc', 'callback_embedder.cc', 'changes.cc', 'closed_database.cc', 'completion_queue.cc',
   'database.cc', 'error.cc', 'handle.cc', 'health.cc',
   'make_operation.cc', 'message.cc', 'options.cc', 'register_embedder.cc', 'request.cc',
+  'restore.cc', 'restore_missing.cc', 'restore_on_server.cc',
   'rest.cc', 'simple_read.cc', 'simple_write.cc', 'submit.cc', 'texts.cc', 'values.cc', 'version.cc',
   'remote/backup_receiver.cc', 'remote/heartbeat.cc', 'remote/host_transport.cc', 'remote/protocol.cc',
   'remote/server_link.cc', 'remote/url.cc',

@@ -28,6 +28,11 @@ struct SendRequest {
     base::Result<bool> compute_vectors();
     bool may_write() const;
     bool can_be_left() const;
+    // A cluster would copy again, and so discard what was written to the first copy.
+    bool can_repeat() const {
+        const base::Result<std::string_view> name = title();
+        return !name.ok() || *name != "copy_collection";
+    }
     void arguments(auto& wire) {
         wire.number(message.encoding);
         wire.number(message.size);

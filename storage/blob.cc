@@ -18,4 +18,15 @@ base::Status BlobWriter::align(size_t alignment) {
     return {};
 }
 
+base::Status BlobWriter::append_until(const Blob& blob, uint64_t end) {
+    constexpr uint64_t kPieceBytes = 1u << 20;
+    GRAPE_DCHECK(written_ <= end);
+    while (written_ < end) {
+        GRAPE_ASSIGN(const BlobView piece,
+                     blob.read(written_, std::min(kPieceBytes, end - written_)));
+        GRAPE_TRY(append(piece.bytes()));
+    }
+    return {};
+}
+
 }  // namespace grape::storage

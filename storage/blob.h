@@ -88,6 +88,8 @@ class BlobWriter {
   public:
     virtual ~BlobWriter() = default;
     virtual base::Status append(base::Bytes bytes) = 0;
+    // Appends the content of `blob` from the offset written() up to `end`.
+    base::Status append_until(const Blob& blob, uint64_t end);
     uint64_t written() const { return written_; }
     // Appends zeros up to a multiple of `alignment`, which must be a power of two.
     base::Status align(size_t alignment);

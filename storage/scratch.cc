@@ -29,7 +29,7 @@ Result<std::unique_ptr<ScratchMemory>> ScratchMemory::create(const base::Path& d
     }
     if (const int error = base::system::reserve(made->file_, size_bytes))
         return failed(directory, "reserve", error);
-    if (const int error = base::system::map_file(made->file_, size_bytes, true, made->data_))
+    if (const int error = base::system::map_file(made->file_, 0, size_bytes, true, made->data_))
         return failed(directory, "map", error);
     return made;
 }

@@ -421,6 +421,7 @@ struct BackupOptions {
     std::function<bool(std::uint64_t points_done, std::uint64_t points_total)> progress = {};
     // Encrypts the copy. By default, it is encrypted like the database.
     std::optional<std::string> key = {};
+    bool one_file = false;  // write a snapshot file instead of a directory
 };
 
 // The texts of a request that a model turns into vectors.
@@ -519,6 +520,17 @@ class Database {
         if (status < 0) return failure.error();
         return report;
     }
+    // Copies collections of a backup, a snapshot file or an archive. grape_restore() describes the
+    // options and the report, which are JSON.
+    Result<Buffer> restore(const std::string& source, const std::string& options = "{}") {
+        if (has_zero(source)) return zero_byte("source");
+        if (has_zero(options)) return zero_byte("options");
+        Failure failure;
+        Buffer report;
+        if (grape_restore(db_, source.c_str(), options.c_str(), report.out(), failure.out()) < 0)
+            return failure.error();
+        return report;
+    }
     // Copies a collection from an archive or a backup, and replaces any that has `new_name`.
     Status restore_collection(const std::string& source, const std::string& collection,
                               const std::string& new_name,
@@ -547,6 +559,7 @@ class Database {
         if (has_zero(options.key)) return zero_byte("key");
         grape_backup_options raw = GRAPE_BACKUP_OPTIONS_INIT;
         raw.key = text_of(options.key);
+        if (options.one_file) raw.flags = GRAPE_BACKUP_ONE_FILE;
         if (!options.collection.empty()) raw.collection = options.collection.c_str();
         if (options.progress) {
             raw.progress = &report_progress;

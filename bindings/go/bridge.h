@@ -17,6 +17,8 @@ grape_status grape_go_rest(grape_db* db, const char* method, const char* path, c
                            int32_t* http_status, grape_buffer* reply, grape_error* error);
 grape_status grape_go_backup(grape_db* db, const char* path, const char* collection,
                              const char* key, uintptr_t progress, grape_error* error);
+grape_status grape_go_restore(grape_db* db, const char* source, const char* options,
+                              grape_stop* stop, grape_buffer* report, grape_error* error);
 grape_status grape_go_register_embedder(grape_db* db, const char* model, uintptr_t embedder,
                                         grape_error* error);
 

@@ -202,6 +202,11 @@ func (db *Database) RenameCollection(ctx context.Context, name string, request R
 	return do(ctx, db.Collection(name).scope, request)
 }
 
+// CopyCollection makes an independent copy of a collection, which has its indexes and shares its files.
+func (db *Database) CopyCollection(ctx context.Context, name string, request CopyCollection) error {
+	return do(ctx, db.Collection(name).scope, request)
+}
+
 // first returns the options of a call, or their defaults.
 func first[T any](options []T) (found T) {
 	if len(options) > 0 {

@@ -1236,3 +1236,25 @@ func (r FindPairs) encode(m *message) {
 }
 
 func (FindPairs) operation() string { return "find_pairs" }
+
+// CopyCollection is the request copy_collection. Makes an independent copy of a collection, with
+// its settings and indexes.
+type CopyCollection struct {
+	// The name of the collection, or an alias. Default: the collection whose method is called.
+	CollectionName string
+	// The name of the copy; must not be the name of an alias. Required.
+	NewName string
+	// If a collection has the new name, delete it and take over its aliases, in the same commit.
+	Replace bool
+	WriteOptions
+}
+
+func (r CopyCollection) encode(m *message) {
+	m.open()
+	m.collectionName(r.CollectionName)
+	m.text("new_name", r.NewName)
+	m.flag("replace", r.Replace)
+	m.close()
+}
+
+func (CopyCollection) operation() string { return "copy_collection" }

@@ -92,6 +92,7 @@ class ServerLink final : public shared::Link {
 
     Status run(shared::Operation& operation, const Waiting& stop, bool& is_unanswered) override;
     Status back_up(const engine::backup::BackupOptions& options, const Waiting& stop) override;
+    base::Result<Answer> upload(const Upload& upload, const Waiting& stop) override;
     // For the calls without arguments.
     Errand short_errand(std::string_view name, const Waiting& stop);
     Outcome deliver(Errand& errand);
@@ -193,6 +194,26 @@ Status ServerLink::back_up(const engine::backup::BackupOptions& options, const W
     Errand errand = {kBackUp, finish_message(message, 0), stop, nullptr, &receiver, url_.retry_ms};
     GRAPE_TRY(deliver(errand).status);
     return receiver.complete();
+}
+
+base::Result<shared::Link::Answer> ServerLink::upload(const Upload& upload, const Waiting& stop) {
+    if ((envelope_.flags & Envelope::read_only) != 0)
+        return Status::make_readonly("the database was opened read-only");
+    const std::string& address = url_.addresses[current_];
+    http_client::Request request = {"POST", address + upload.path, url_.headers, upload.body};
+    std::erase_if(request.headers,
+                  [](const auto& each) { return each.starts_with("content-type:"); });
+    request.headers.push_back("content-type: " + upload.content_type);
+    request.connect_timeout_ms = kPatienceMs;
+    request.tls = &url_.tls;
+    request.waiting = [&stop](bool) { return stop(); };
+    http_client::Response response = transport_ != nullptr
+                                         ? send_by_host(transport_, transport_ctx_, request)
+                                         : http_client::Client().send(request);
+    if (response.failure.ok()) return Answer{response.status, std::move(response.body)};
+    if (!response.was_sent) return response.failure.with_context(address);
+    return Status::make_unknown_outcome(address, ": ", response.failure.message(),
+                                        "; the server may still finish the request");
 }
 
 Outcome ServerLink::deliver(Errand& errand) {

@@ -16,6 +16,17 @@ class Link {
     // Copies the database to a directory of this machine.
     virtual base::Status back_up(const engine::backup::BackupOptions& options,
                                  const Waiting& stop) = 0;
+
+    struct Upload {
+        std::string path, content_type;
+        std::string_view body;
+    };
+    struct Answer {
+        int http_status = 0;
+        std::string body;
+    };
+    // Posts to a route of the REST API, at most once. Unlike those of run(), the body has no limit.
+    virtual base::Result<Answer> upload(const Upload& upload, const Waiting& stop) = 0;
 };
 
 }  // namespace grape::capi::shared

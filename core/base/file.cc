@@ -7,6 +7,7 @@
 #include <memory>
 #include <utility>
 
+#include "core/base/bundle.h"
 #include "core/base/nomem.h"
 #include "core/base/system/strict_files.h"
 
@@ -54,6 +55,19 @@ Status after_sync(Status status) {
     return status.reason() == Reason::no_space ? std::move(status).because(Reason::none) : status;
 }
 
+// The names of the files in a folder of a bundle.
+std::vector<std::string> list_members(const Path& folder) {
+    const std::string prefix = folder.member().empty() ? "" : cat(folder.member(), '/');
+    const auto& members = folder.bundle()->members;
+    std::vector<std::string> names;
+    for (auto at = members.lower_bound(prefix);
+         at != members.end() && at->first.starts_with(prefix); ++at) {
+        if (at->first.find('/', prefix.size()) == std::string::npos)
+            names.push_back(at->first.substr(prefix.size()));
+    }
+    return names;
+}
+
 // The position within a write of several pieces.
 struct Cursor {
     std::span<const Bytes> pieces;  // pieces that are not completely written
@@ -91,6 +105,8 @@ File::File(File&& other) noexcept
     : path_(std::move(other.path_)),
       faults_(other.faults_),
       descriptor_(std::exchange(other.descriptor_, system::kNoHandle)),
+      bundle_(std::move(other.bundle_)),
+      member_(other.member_),
       bypasses_cache_(other.bypasses_cache_) {}
 
 File& File::operator=(File&& other) noexcept {
@@ -99,6 +115,8 @@ File& File::operator=(File&& other) noexcept {
     path_ = std::move(other.path_);
     faults_ = other.faults_;
     descriptor_ = std::exchange(other.descriptor_, system::kNoHandle);
+    bundle_ = std::move(other.bundle_);
+    member_ = other.member_;
     bypasses_cache_ = other.bypasses_cache_;
     return *this;
 }
@@ -122,6 +140,14 @@ Result<File> File::open(const Path& path, Mode mode, FileFaults* faults) {
     File file;
     file.path_ = path.text();
     file.faults_ = faults;
+    if (const std::shared_ptr<const Bundle>& bundle = path.bundle()) {
+        const auto found = bundle->members.find(path.member());
+        if (found == bundle->members.end()) return errno_status(ENOENT, context, path.text());
+        file.descriptor_ = bundle->file.descriptor();
+        file.bundle_ = bundle;
+        file.member_ = found->second;
+        return file;
+    }
     const int error =
         system::open(path.name(), access, file.descriptor_, path.permissions().bits());
     GRAPE_TRY(status_of(error, context, path.text()));
@@ -132,6 +158,7 @@ Result<File> File::open(const Path& path, Mode mode, FileFaults* faults) {
 }
 
 Result<uint64_t> File::size() const {
+    if (bundle_ != nullptr) return member_.length;
     system::Attributes attributes;
     GRAPE_TRY(status_of(system::read_attributes(descriptor_, attributes), "stat", path_));
     if (attributes.kind != system::Attributes::Kind::file)
@@ -142,6 +169,11 @@ Result<uint64_t> File::size() const {
 Status File::read_at(uint64_t offset, MutableBytes out) const {
     size_t size = out.size();
     GRAPE_TRY(fault(FileOperation::read, "read", &size));
+    if (bundle_ != nullptr) {
+        if (offset <= member_.length && out.size() <= member_.length - offset)
+            return bundle_->file.read_at(start() + offset, out);
+        return Status::make_corrupt(path_, ": unexpected end of file at offset ", member_.length);
+    }
     GRAPE_TRY(status_of(system::strict::check_transfer(descriptor_, {offset, out.size()}, false),
                         "read", path_));
     size_t done = 0;
@@ -223,7 +255,7 @@ Status File::sync_range(uint64_t offset, uint64_t size_bytes, system::Writing st
 }
 
 void File::begin_reading(uint64_t offset, uint64_t size_bytes) const {
-    system::begin_reading(descriptor_, offset, size_bytes);
+    system::begin_reading(descriptor_, start() + offset, size_bytes);
 }
 
 Status File::begin_writing(uint64_t offset, uint64_t size_bytes) {
@@ -241,6 +273,8 @@ int File::lock(system::Lock kind, system::Range range, bool waits) const {
 }
 
 void File::close() {
+    if (bundle_ != nullptr) descriptor_ = system::kNoHandle;
+    bundle_.reset();
     if (!is_open()) return;
     system::strict::note_closed(descriptor_);
     // Callers have already synced all data that must be durable.
@@ -248,6 +282,8 @@ void File::close() {
 }
 
 bool exists(const Path& path) {
+    if (path.bundle() != nullptr)
+        return path.bundle()->members.contains(path.member()) || !list_members(path).empty();
     return system::check_right(path.name(), system::Right::none) == 0;
 }
 
@@ -368,6 +404,7 @@ Result<File> create_in(const Path& directory, const std::string& name, FileFault
 
 Result<std::vector<std::string>> list_directory(const Path& path, FileFaults* faults) {
     GRAPE_TRY(allow(faults, FileOperation::list, "list", path));
+    if (path.bundle() != nullptr) return list_members(path);
     std::vector<std::string> names;
     const int error = system::list(path.name(), names);
     GRAPE_TRY(status_of(error == ENOENT && names.empty() ? 0 : error, "list", path.text()));

@@ -68,6 +68,8 @@ class File {
 
     bool is_open() const { return descriptor_ != system::kNoHandle; }
     system::Handle descriptor() const { return descriptor_; }
+    // Where the content begins in the file of descriptor(). Not 0 for the member of a bundle.
+    uint64_t start() const { return member_.offset; }
     // For messages only.
     const std::string& path() const { return path_; }
 
@@ -105,6 +107,8 @@ class File {
     std::string path_;
     FileFaults* faults_ = nullptr;
     system::Handle descriptor_ = system::kNoHandle;
+    std::shared_ptr<const Bundle> bundle_;  // if set, it owns the descriptor
+    system::Range member_;
     bool bypasses_cache_ = false;
 };
 

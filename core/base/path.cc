@@ -2,6 +2,7 @@
 
 #include <atomic>
 
+#include "core/base/bundle.h"
 #include "core/base/check.h"
 #include "core/base/file.h"
 #include "core/base/system/strict_files.h"
@@ -30,7 +31,15 @@ struct Path::Anchor {
     std::shared_ptr<const Anchor> outer;  // only without a marker
 };
 
+Path Path::into(std::shared_ptr<const Bundle> bundle, std::string text) {
+    Path out = Path(std::move(text)).read_only();
+    out.bundle_ = std::move(bundle);
+    out.start_ = out.text_.size() + 1;
+    return out;
+}
+
 Result<Path> Path::bind(const std::string& marker) const {
+    if (bundle_ != nullptr) return *this;  // its file is open already
     const auto anchor = std::make_shared<Anchor>();
     anchor->text = text_;
     if (const int error = system::open(name(), system::Access::directory, anchor->directory))
@@ -124,6 +133,7 @@ Path Path::parent() const {
 }
 
 system::Name Path::name() const {
+    if (bundle_ != nullptr) return {system::kNoHandle, bundle_->path.c_str()};
     return {anchor_ == nullptr ? system::kNoHandle : anchor_->directory,
             is_bound_directory() ? "." : text_.c_str() + start_};
 }

@@ -19,11 +19,16 @@
 
 namespace grape::base {
 
+struct Bundle;
+
 class Path {
   public:
     Path() = default;
     Path(std::string text) : text_(std::move(text)) {}
     Path(const char* text) : text_(text) {}
+
+    // Returns the directory that the bundle contains. It is read-only, and `text` is its name.
+    static Path into(std::shared_ptr<const Bundle> bundle, std::string text);
 
     // Binds an existing directory. A `marker` names a file in it that is never deleted or replaced.
     // It reveals that the directory was deleted, or emptied and used again. Without one, the marker
@@ -52,8 +57,15 @@ class Path {
     system::Permissions permissions() const { return permissions_; }
     // For messages. A bound directory may have another name by now.
     const std::string& text() const { return text_; }
-    // For the functions of system/files.h. Valid as long as this object.
+    // For the functions of system/files.h. Valid as long as this object. Within a bundle, it names
+    // the file of the bundle.
     system::Name name() const;
+    // Null unless the path leads into a bundle.
+    const std::shared_ptr<const Bundle>& bundle() const { return bundle_; }
+    // The name within that bundle.
+    std::string_view member() const {
+        return start_ > text_.size() ? "" : std::string_view(text_).substr(start_);
+    }
 
   private:
     struct Anchor;
@@ -61,7 +73,8 @@ class Path {
 
     std::string text_;
     std::shared_ptr<const Anchor> anchor_;
-    size_t start_ = 0;  // of the part of `text_` that is below the anchor
+    std::shared_ptr<const Bundle> bundle_;
+    size_t start_ = 0;  // of the part of `text_` that is below the anchor, or in the bundle
     system::Permissions permissions_;
     bool is_read_only_ = false;
 };

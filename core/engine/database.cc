@@ -4,13 +4,18 @@
 #include "core/engine/archive_description.h"
 #include "core/engine/archive_handle.h"
 #include "core/engine/database_impl.h"
-#include "core/engine/shard_merger.h"
+#include "core/engine/restore_source.h"
 #include "storage/directory/directory_keys.h"
+#include "storage/directory/snapshot_file.h"
 
 namespace grape::engine {
 
 bool names_archive(std::string_view path) {
     return archive::names_archive(path);
+}
+
+bool is_always_read_only(std::string_view path) {
+    return names_archive(path) || storage::directory::names_snapshot_file(path);
 }
 
 base::Result<std::string> describe_archive(const std::string& address, const std::string& key,
@@ -42,7 +47,7 @@ base::Status change_key(const std::string& path, const std::string& key,
 base::Status check_before_creating(const OpenOptions& options) {
     const bool creates = !options.archive.empty() && options.create_if_missing &&
                          !options.path.empty() && !options.path.is_read_only() &&
-                         !names_archive(options.path.text()) &&
+                         !is_always_read_only(options.path.text()) &&
                          !base::exists(options.path / "GRAPE");
     base::Status checked =
         creates ? archive::check_for_new_database(options.archive, options.logger) : base::Status();
@@ -66,7 +71,15 @@ Database::~Database() {
 
 base::Result<std::unique_ptr<Database>> Database::open(const OpenOptions& options) {
     std::unique_ptr<Database> database(new Database());
-    if (!names_archive(options.path.text())) {
+    const std::string& place = options.path.text();
+    if (options.path.bundle() == nullptr && storage::directory::names_snapshot_file(place)) {
+        if (!options.archive.empty() && options.archive != archive::kOff)
+            return base::Status::make_invalid(
+                "archive: not allowed, because the path names a file");
+        OpenOptions in_file = options;
+        GRAPE_ASSIGN(in_file.path, storage::directory::open_snapshot_file(place, place));
+        GRAPE_ASSIGN(database->impl_, DatabaseImpl::open(in_file));
+    } else if (options.path.bundle() != nullptr || !names_archive(place)) {
         GRAPE_ASSIGN(database->impl_, DatabaseImpl::open(options));
     } else if (archive::kHasArchives) {
         GRAPE_ASSIGN(database->archive_, ArchiveHandle::open(options));
@@ -135,13 +148,10 @@ base::Status Database::restore_collection(Database& source, const RestoreOptions
 
 base::Status Database::restore_collection(const OpenOptions& source,
                                           const RestoreOptions& options) {
-    if (archive::kHasArchives && names_archive(source.path.text())) {
-        GRAPE_ASSIGN(auto cluster,
-                     archive::ClusterArchive::open(source.path.text(), options.check));
-        if (cluster) return archive::merge_shards(*cluster, source, *this, options);
-    }
-    GRAPE_ASSIGN(const std::unique_ptr<Database> opened, open(source));
-    return restore_collection(*opened, options);
+    GRAPE_ASSIGN(const RestoreSource opened, RestoreSource::open(source, options.check));
+    GRAPE_ASSIGN(const SourceCollection found, opened.find(options.from));
+    return restore_collection(*found.database,
+                              {found.name, options.to, options.check, found.shards});
 }
 
 request::Bm25Texts Database::bm25_texts(std::string_view collection,

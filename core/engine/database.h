@@ -31,7 +31,8 @@ namespace grape::engine {
 
 struct OpenOptions {
     // Empty: in memory, lost at close. With Path::read_only(), the database must exist, refuses
-    // writes and does no background work. It can also name an archive, which is then only read.
+    // writes and does no background work. It can also name an archive or a snapshot file, which is
+    // then only read.
     base::Path path;
     bool create_if_missing = true;
     bool shared = false;     // this process also runs requests of others (capi/shared/)
@@ -66,6 +67,7 @@ struct OpenOptions {
 };
 
 class Database;
+using OpenShard = std::function<base::Result<std::unique_ptr<Database>>()>;
 
 struct RestoreOptions {
     // Names of collections. If they are equal, the aliases whose names are free are restored too.
@@ -73,7 +75,7 @@ struct RestoreOptions {
     // Called before each step. An error ends the restore.
     std::function<base::Status()> check = [] { return base::Status(); };
     // These open further sources, whose points are added.
-    std::vector<std::function<base::Result<std::unique_ptr<Database>>()>> shards = {};
+    std::vector<OpenShard> shards = {};
 };
 
 // Whether the request only reads data: execute() can then end it early.
@@ -95,6 +97,8 @@ base::Status check_before_creating(const OpenOptions& options);
 
 // Whether OpenOptions::path would open an archive.
 bool names_archive(std::string_view path);
+// Whether it would open an archive or a snapshot file.
+bool is_always_read_only(std::string_view path);
 // Returns JSON with the moments of an archive. With `verifies`, reads it whole and lists its
 // damage.
 base::Result<std::string> describe_archive(const std::string& address, const std::string& key,
@@ -137,7 +141,7 @@ class Database {
     // existing one atomically and keeps its aliases. After an error or a crash, it is unchanged.
     // Returns Code::busy while another collection is being restored.
     base::Status restore_collection(Database& source, const RestoreOptions& options);
-    // Opens the source, which can also be the archive of a cluster.
+    // Opens the source as a RestoreSource.
     base::Status restore_collection(const OpenOptions& source, const RestoreOptions& options);
     // These are for servers and replicas (docs/design/0016), and are thread-safe.
     base::Result<uint64_t> last_commit() const;

@@ -12,6 +12,7 @@
 #include "storage/directory/directory.h"
 #include "storage/directory/directory_keys.h"
 #include "storage/directory/directory_lock.h"
+#include "storage/directory/snapshot_file.h"
 #include "storage/scratch.h"
 #include "storage/stores/leveldb_store.h"
 #include "storage/stores/memory_store.h"
@@ -90,18 +91,30 @@ Status DatabaseImpl::plan_memory(storage::stores::StoreOptions& store) {
     return {};
 }
 
+// A snapshot file needs no lock, because nothing changes it.
+Status DatabaseImpl::lock_directory() {
+    const bool writes = !options_.path.is_read_only();
+    base::Path& path = services_.directory;
+    if (options_.path.bundle() != nullptr) {
+        path = options_.path;
+        return {};
+    }
+    GRAPE_ASSIGN(path, storage::directory::bind_directory(options_.path,
+                                                          writes && options_.create_if_missing));
+    GRAPE_ASSIGN(lock_, writes ? storage::directory::lock_directory(path, options_.shared)
+                               : storage::directory::take_read_lock(path));
+    return {};
+}
+
 // Reports `opening` only after the directory is locked. A shared handle may try to open it many
 // times, and must report the state once.
 Status DatabaseImpl::open_directory(storage::stores::StoreOptions& store) {
     const bool writes = !options_.path.is_read_only();
-    GRAPE_ASSIGN(services_.directory, storage::directory::bind_directory(
-                                          options_.path, writes && options_.create_if_missing));
+    GRAPE_TRY(lock_directory());
     const base::Path& path = services_.directory;
-    GRAPE_ASSIGN(lock_, writes ? storage::directory::lock_directory(path, options_.shared)
-                               : storage::directory::take_read_lock(path));
     enter(State::opening);
     GRAPE_ASSIGN(storage::directory::Identity identity, storage::directory::read_identity(path));
-    GRAPE_TRY(upgrade_if_old(path, options_, identity));
+    if (path.bundle() == nullptr) GRAPE_TRY(upgrade_if_old(path, options_, identity));
     if (!writes && !identity.has_store) {
         return Status::make_not_found(path, ": the creation of the database was interrupted")
             .with_detail(base::Detail::database);
@@ -275,11 +288,14 @@ void DatabaseImpl::note_graphs(uint32_t collection, const snapshot::ShardState& 
 void DatabaseImpl::destroy_deleted_keys(storage::Sync sync) {
     if (services_.keys == nullptr) return;
     const Status destroyed = base::catch_nomem([&]() -> Status {
+        // In this order, a copy that begins or ends meanwhile is not taken for deleted.
+        const uint32_t end = services_.snapshots.current()->state().next_collection;
+        const std::vector<uint32_t> copies = services_.unfinished_copies.all();
         const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
-        const snapshot::DatabaseState& state = snapshot->state();
         if (sync == storage::Sync::yes) GRAPE_TRY(services_.store->sync());
         return services_.keys->destroy([&](uint32_t number) {
-            return number < state.next_collection && state.collections.find(number) == nullptr;
+            return number < end && snapshot->state().collections.find(number) == nullptr &&
+                   std::ranges::count(copies, number) == 0;
         });
     });
     if (destroyed.ok()) return;

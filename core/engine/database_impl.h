@@ -84,6 +84,7 @@ class DatabaseImpl {
     base::Status plan_memory(storage::stores::StoreOptions& store);
     base::Status open_stores(archive::View* view);
     base::Status open_files(const storage::stores::StoreOptions& store);
+    base::Status lock_directory();
     base::Status open_directory(storage::stores::StoreOptions& store);
     base::Status start();
     base::Status warm_up() const;
@@ -166,6 +167,11 @@ class DatabaseImpl {
                                   const std::function<base::Result<bool>()>& are_gone);
     base::Status fill_and_replace(DatabaseImpl& source, const RestoreOptions& options);
     base::Status copy_points(DatabaseImpl& source, const RestoreOptions& options);
+    base::Result<reply::WriteReply> copy_collection(const request::Request& request,
+                                                    index::StopToken stop);
+    base::Result<reply::WriteReply> fill_copy(const request::Request& request,
+                                              const snapshot::CollectionState& source,
+                                              uint32_t number, index::StopToken stop);
     base::Status delete_staging();
 
     const OpenOptions options_;

@@ -225,6 +225,8 @@ Result<reply::ReplyBody> DatabaseImpl::dispatch(const request::Request& request,
             return wrap(write_field_index(request.body, request.write, stop));
         } else if constexpr (kIsOneOf<Body, request::CreateVectorName, request::DeleteVectorName>) {
             return wrap(write_vector_name(request.body, request.write, stop));
+        } else if constexpr (std::is_same_v<Body, request::CopyCollection>) {
+            return wrap(copy_collection(request, stop));
         } else if constexpr (kKind == Kind::settings) {
             static_assert(kIsOneOf<Body, request::CreateCollection, request::UpdateCollection,
                                    request::DeleteCollection, request::RenameCollection,

@@ -33,10 +33,10 @@ void add_missing(auto& vectors, const auto& from) {
 // The first shard gives the settings, apart from the layout, and what only others know of vectors.
 Result<reply::CollectionInfo> read_settings(const ClusterArchive::Collection& collection,
                                             const OpenOptions& source,
-                                            const RestoreOptions& options) {
+                                            const std::function<Status()>& check) {
     std::optional<reply::CollectionInfo> out;
     for (const std::string& moment : collection.moments) {
-        GRAPE_TRY(options.check());
+        GRAPE_TRY(check());
         GRAPE_ASSIGN(const std::unique_ptr<Database> shard, open_shard(source, moment));
         GRAPE_ASSIGN(const reply::Reply reply,
                      run_unlimited(*shard, request::GetCollection{collection.name}));
@@ -80,13 +80,14 @@ Result<std::unique_ptr<Database>> make_empty(const ClusterArchive::Collection& c
 
 }  // namespace
 
-Status merge_shards(ClusterArchive& archive, const OpenOptions& source, Database& target,
-                    RestoreOptions options) {
-    GRAPE_TRY(request::check_collection_name(options.from, "collection"));
-    GRAPE_ASSIGN(const auto found, archive.collections(source.key, options.from));
+Result<SourceCollection> merge_shards(ClusterArchive& archive, const OpenOptions& source,
+                                      const std::string& name,
+                                      const std::function<Status()>& check) {
+    GRAPE_TRY(request::check_collection_name(name, "collection"));
+    GRAPE_ASSIGN(const auto found, archive.collections(source.key, name));
     if (found.empty()) {
         return Status::make_not_found(archive.address().store->address(), ": has no collection '",
-                                      options.from, "' at that time")
+                                      name, "' at that time")
             .with_detail(base::Detail::collection);
     }
     const ClusterArchive::Collection& collection = found.front();
@@ -94,12 +95,22 @@ Status merge_shards(ClusterArchive& archive, const OpenOptions& source, Database
     if (!archive.address().wish.accepts_less) GRAPE_TRY(collection.check_complete());
     for (const std::string& each : collection.warnings)
         base::log(source.logger, base::LogLevel::warning, each);
-    GRAPE_ASSIGN(reply::CollectionInfo info, read_settings(collection, source, options));
-    GRAPE_ASSIGN(const std::unique_ptr<Database> empty, make_empty(collection, std::move(info)));
-    options.from = collection.name;
+    GRAPE_ASSIGN(reply::CollectionInfo info, read_settings(collection, source, check));
+    SourceCollection out = {nullptr, collection.name};
+    GRAPE_ASSIGN(out.database, make_empty(collection, std::move(info)));
     for (const std::string& moment : collection.moments)
-        options.shards.emplace_back([&source, &moment] { return open_shard(source, moment); });
-    return target.restore_collection(*empty, options);
+        out.shards.emplace_back([source, moment] { return open_shard(source, moment); });
+    return out;
+}
+
+Result<std::vector<std::string>> collection_names(ClusterArchive& archive, const std::string& key) {
+    GRAPE_ASSIGN(const auto all, archive.collections(key));
+    GRAPE_ASSIGN(const std::optional<std::string> doubt, archive.check_list(key));
+    if (doubt && !archive.address().wish.accepts_less)
+        return Status::make_not_found(*doubt, "; add partial=true to accept less");
+    std::vector<std::string> names;
+    for (const ClusterArchive::Collection& each : all) names.push_back(each.name);
+    return names;
 }
 
 }  // namespace grape::engine::archive

@@ -21,7 +21,7 @@ dense_sources = files(
   'upkeep/graph_build.cc', 'upkeep/graph_choice.cc', 'upkeep/graph_draft.cc', 'upkeep/graph_vectors.cc',
   'upkeep/index_marks.cc', 'upkeep/partition_build.cc', 'upkeep/tenant_build.cc', 'upkeep/upkeep.cc',
   'dense/indexed_vectors.cc', 'dense/load_indexes.cc', 'dense/multi_search.cc', 'dense/parts.cc', 'dense/planner.cc',
-  'dense/search.cc', 'dense/verify_indexes.cc',
+  'dense/clean_copies.cc', 'dense/search.cc', 'dense/verify_indexes.cc',
 )
 posting_sources = files(
   'field/bitset_cache.cc', 'field/field_entries.cc', 'field/field_key.cc', 'field/field_layout.cc',

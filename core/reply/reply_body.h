@@ -24,6 +24,6 @@ using RepliesOfRequests =
                DatabaseInfoReply, WriteReply, WriteReply, WriteReply, WriteReply, VerifyReply,
                TransactionReply, WriteReply, TransactionReply, TransactionReply, TransactionReply,
                GroupsReply, MatrixReply, WriteReply, WriteReply, ChangesReply, WriteReply,
-               WriteReply, NumbersReply, PairsReply>;
+               WriteReply, NumbersReply, PairsReply, WriteReply>;
 
 }  // namespace grape::reply

@@ -651,4 +651,14 @@ struct FindPairs {
     uint64_t page_size = 1000;
 };
 
+// Makes an independent copy of a collection, with its settings and indexes.
+struct CopyCollection {
+    // the name of the collection, or an alias
+    std::string collection;
+    // the name of the copy; must not be the name of an alias
+    std::string new_name;
+    // if a collection has the new name, delete it and take over its aliases, in the same commit
+    bool replace = false;
+};
+
 }  // namespace grape::request

@@ -16,7 +16,7 @@ struct RequestBody
                    ResumeBackground, VerifyDatabase, BeginTransaction, CommitTransaction,
                    RollbackTransaction, SetSavepoint, RollbackToSavepoint, QueryGroups,
                    SearchMatrix, CreateVectorName, DeleteVectorName, GetChanges, EraseDeleted,
-                   RenameCollection, FacetNumbers, FindPairs> {
+                   RenameCollection, FacetNumbers, FindPairs, CopyCollection> {
     GRAPE_DECLARE_VARIANT(RequestBody);
 };
 
@@ -68,6 +68,7 @@ inline constexpr Operation kOperations[] = {
     {"rename_collection", Kind::settings, Permission::manage},
     {"facet_numbers", Kind::read, Permission::read},
     {"find_pairs", Kind::search, Permission::read},
+    {"copy_collection", Kind::settings, Permission::manage},
 };
 
 }  // namespace grape::request

@@ -80,6 +80,8 @@ inline constexpr Route kOperationRoutes[] = {
      request::Permission::read, "", nullptr, ResultForm::unchanged},
     {"POST", "/collections/{collection_name}/points/pairs", "find_pairs", request::Permission::read,
      "", nullptr, ResultForm::unchanged},
+    {"POST", "/collections/{collection_name}/copy", "copy_collection", request::Permission::manage,
+     "", nullptr, ResultForm::unchanged},
 };
 
 }  // namespace grape::rest

@@ -37,7 +37,7 @@ descriptor_source = custom_target('descriptor_source', input: descriptor_set, ou
   command: embed_file + ['grape::net::server::grpc::kDescriptorSet', '@INPUT@', '@OUTPUT@'],
 )
 
-call_needs = [http_dep, dependency('libarchive'), dependency('yaml-cpp', include_type: 'system')]
+call_needs = [http_dep, dependency('yaml-cpp', include_type: 'system')]
 call_lib = static_library('grape_call', dashboard_sources,
   'access/keys.cc', 'access/rights.cc', 'access/token.cc', 'call/call.cc', 'call/change_stream.cc', 'call/feeds.cc',
   'call/fair_pool.cc', 'call/key_copy.cc', 'call/leases.cc', 'call/revocations.cc',
@@ -47,7 +47,7 @@ call_lib = static_library('grape_call', dashboard_sources,
   'report/collection_costs.cc', 'report/log.cc', 'report/request_span.cc', 'report/statistics.cc',
   'settings/mistakes.cc', 'settings/qdrant_forms.cc', 'settings/settings.cc', 'settings/table.cc',
   'settings/tracing.cc', 'settings/variables.cc',
-  'snapshots/archive.cc', 'snapshots/bucket_shelf.cc',
+  'snapshots/checksum.cc', 'snapshots/bucket_shelf.cc',
   'snapshots/directory_shelf.cc', 'snapshots/download.cc', 'snapshots/form.cc', 'snapshots/scratch.cc',
   'snapshots/store.cc',
   dependencies: call_needs, kwargs: unit)

@@ -12,7 +12,7 @@
 #include "net/server/call/snapshot_routes.h"
 #include "net/server/http/compression.h"
 #include "net/server/point_lines.h"
-#include "net/server/snapshots/archive.h"
+#include "net/server/snapshots/checksum.h"
 
 namespace grape::net::server {
 

@@ -3,7 +3,7 @@ if not has_server and system == 'linux'
   # The dependencies of net/. An installation must not fail because of the server, so this also leaves out
   # versions of Protocol Buffers that it has never been compiled with.
   server_libraries = {'libuv': [], 'openssl': '>=3.0', 'libnghttp2': [], 'zlib': [], 'boost': '>=1.81',
-    'libarchive': [], 'yaml-cpp': '>=0.7', 'protobuf': ['>=3.21', '<3.22']}
+    'yaml-cpp': '>=0.7', 'protobuf': ['>=3.21', '<3.22']}
   server_lacks = find_program('protoc', required: false).found() ? [] : ['protoc']
   foreach name, version : server_libraries
     if not dependency(name, version: version, required: false, allow_fallback: false).found()
@@ -16,19 +16,19 @@ if not has_server and system == 'linux'
   endif
 endif
 
-# For the wheel. Copies of shared libraries would bring 31 further ones, and their symbols would replace those that
+# For the wheel. Copies of shared libraries would bring many further ones, and their symbols would replace those that
 # the system's libcurl expects. From an archive, the linker takes only what the server calls, and exports nothing.
 if get_option('python_server') == 'static'
   # Its name before libuv 1.45.
   uv = cpp.find_library('uv_a', static: true, required: false).found() ? 'uv_a' : 'uv'
   foreach name, archives : {'libuv': [uv], 'openssl': ['ssl', 'crypto'], 'libnghttp2': ['nghttp2'],
-                            'libarchive': ['archive'], 'yaml-cpp': ['yaml-cpp'], 'protobuf': ['protobuf'],
+                            'yaml-cpp': ['yaml-cpp'], 'protobuf': ['protobuf'],
                             'libzstd': ['zstd']}
     parts = []
     foreach archive : archives
       parts += cpp.find_library(archive, static: true)
     endforeach
-    # The flag drops the formats of libarchive other than tar, which need further libraries.
+    # The flag drops the parts that the server does not call.
     meson.override_dependency(name, declare_dependency(dependencies: parts, link_args: '-Wl,--gc-sections',
       version: dependency(name, static: true).version()))
   endforeach

@@ -79,10 +79,13 @@ class AtomicBits {
 // The memory mapping of a whole file. Counts towards the store's limits on mappings.
 class FileMap {
   public:
-    FileMap(std::shared_ptr<BlobDirectory> directory, uint64_t size)
+    // `start` is that of base::File.
+    FileMap(std::shared_ptr<BlobDirectory> directory, uint64_t start, uint64_t size)
         : directory_(std::move(directory)),
           counted_bytes_(size),
-          heat_(static_cast<size_t>(size / kHugePageBytes)) {
+          lead_(static_cast<size_t>(
+              start % (size < kHugePageBytes ? base::system::kMapAlignment : kHugePageBytes))),
+          heat_(static_cast<size_t>((lead_ + size) / kHugePageBytes)) {
         const uint64_t bytes_max = directory_->options.mapped_bytes_max;
         const bool few = directory_->maps.fetch_add(1) < directory_->options.maps_max;
         const uint64_t others = directory_->mapped_bytes.fetch_add(size);
@@ -90,8 +93,8 @@ class FileMap {
     }
     ~FileMap() {
         if (data_ != nullptr) {
-            base::system::strict::note_unmapped(data_);
-            base::system::unmap_file(data_, size_);
+            base::system::strict::note_unmapped(mapping());
+            base::system::unmap_file(mapping(), lead_ + size_);
         }
         directory_->maps.fetch_sub(1);
         directory_->mapped_bytes.fetch_sub(counted_bytes_);
@@ -108,15 +111,18 @@ class FileMap {
     // Loads the file's bytes [offset, offset + size) into memory, or returns the read error.
     Status populate(uint64_t offset, uint64_t size, const std::string& path) const;
     void note_small_read(uint64_t offset, uint64_t size) const;
-    void prefer_huge_pages() const { base::system::prefer_huge_pages(data_, size_); }
+    void prefer_huge_pages() const { base::system::prefer_huge_pages(mapping(), lead_ + size_); }
     void end_moves() const {
         for (auto& each : heat_) each.store(kHotPages, std::memory_order_relaxed);
     }
     size_t heap_bytes() const { return heat_.size(); }
 
   private:
+    uint8_t* mapping() const { return data_ - lead_; }
+
     const std::shared_ptr<BlobDirectory> directory_;  // shared with the store
     const uint64_t counted_bytes_;
+    const size_t lead_;  // the mapping of a bundle's member begins so much earlier
     // For each huge page, the pages that small reads have touched, up to kHotPages. Counts that
     // threads lose by racing do not matter.
     mutable std::vector<std::atomic<uint8_t>> heat_;
@@ -247,16 +253,19 @@ Result<bool> FileMap::map(const base::File& file) {
         const int error = faults->before(base::FileOperation::map, file.path(), &bytes);
         if (error != 0) return base::errno_status(error, "map", file.path());
     }
-    const int error = base::system::map_file(file.descriptor(), size, false, data_);
+    uint8_t* mapped = nullptr;
+    const int error = base::system::map_file(file.descriptor(), file.start() - lead_, lead_ + size,
+                                             false, mapped);
     if (error == ENOMEM) return false;
     if (error != 0) return base::errno_status(error, "map", file.path());
-    base::system::strict::note_mapped(file.descriptor(), data_);
+    base::system::strict::note_mapped(file.descriptor(), mapped);
+    data_ = mapped + lead_;
     size_ = size;
     return true;
 }
 
 void FileMap::note_small_read(uint64_t offset, uint64_t size) const {
-    const auto index = static_cast<size_t>(offset / kHugePageBytes);
+    const auto index = static_cast<size_t>((lead_ + offset) / kHugePageBytes);
     if (index >= heat_.size()) return;
     const uint8_t before = heat_[index].load(std::memory_order_relaxed);
     if (before == kHotPages) return;
@@ -268,7 +277,7 @@ void FileMap::note_small_read(uint64_t offset, uint64_t size) const {
     if (after == kHotPages && now_us < next_move_us.load(std::memory_order_relaxed)) return;
     heat_[index].store(static_cast<uint8_t>(after), std::memory_order_relaxed);
     if (after < kHotPages) return;
-    const bool has_moved = base::system::move_to_huge_page(data_ + index * kHugePageBytes);
+    const bool has_moved = base::system::move_to_huge_page(mapping() + index * kHugePageBytes);
     next_move_us.store(2 * base::Clock::system().monotonic_us() - now_us,
                        std::memory_order_relaxed);
     if (has_moved) return;
@@ -292,7 +301,9 @@ Status FileMap::populate(uint64_t offset, uint64_t size, const std::string& path
 
 Result<std::shared_ptr<Blob>> open_cached_blob(std::shared_ptr<BlobDirectory> directory,
                                                OpenedBlobFile& opened) {
-    auto map = std::make_unique<FileMap>(std::move(directory), opened.file.identity().size_bytes);
+    GRAPE_DCHECK(opened.descriptor.start() % kMappedAlignment == 0);
+    auto map = std::make_unique<FileMap>(std::move(directory), opened.descriptor.start(),
+                                         opened.file.identity().size_bytes);
     GRAPE_ASSIGN(const bool mapped, map->map(opened.descriptor));
     if (!mapped) return std::shared_ptr<Blob>();
     // A request reads too few payloads to gain from huge pages.

@@ -31,6 +31,9 @@ namespace grape::storage::blobs {
 // A 32-bit address space is too small for all files of a large database.
 inline constexpr uint64_t kMappedBytesMax = sizeof(void*) == 8 ? UINT64_MAX : uint64_t{1} << 30;
 
+// The kernels for distances rely on it.
+inline constexpr uint64_t kMappedAlignment = 64;
+
 struct DiskBlobOptions {
     base::Path directory;  // the database's folder `files`
     uint64_t database_id = 0;
@@ -108,6 +111,7 @@ class BlobFile {
                                          const BlobIdentity& identity, const crypto::Keyring* keys);
 
     const std::string& path() const { return path_; }
+    // Its number is that with which the file was written; a link may have another one.
     const BlobName& name() const { return name_; }
     const BlobIdentity& identity() const { return identity_; }
     const BlobLayout& layout() const { return layout_; }

@@ -72,6 +72,10 @@ Status decrypt_content_page(const crypto::Key& key, uint64_t page, base::Mutable
                        crypto::Seal::load(table_page.data() + kPageHeaderBytes * slot + kPageSeal));
 }
 
+uint64_t blob_file_number(const BlobPage& header) {
+    return load_le<uint64_t>(header.data() + kHeaderNumber);
+}
+
 uint32_t blob_key_id(const BlobPage& header) {
     return load_le<uint32_t>(header.data() + kHeaderKey);
 }

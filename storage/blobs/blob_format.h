@@ -97,7 +97,8 @@ base::Result<crypto::Seal> encrypt_content_page(const crypto::Key& key, uint64_t
 base::Status decrypt_content_page(const crypto::Key& key, uint64_t page, base::MutableBytes bytes,
                                   base::Bytes table_page);
 
-// Returns the key id in a header page, without verifying it.
+// These return a field of a header page, without verifying it.
+uint64_t blob_file_number(const BlobPage& header);
 uint32_t blob_key_id(const BlobPage& header);
 // These functions verify what they decode. They return Code::corrupt if it is damaged and
 // Code::unsupported if it has a newer format. The caller adds the file name to the message.

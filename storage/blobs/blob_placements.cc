@@ -51,7 +51,7 @@ class ColdBlob final : public Blob {
     ColdBlob(std::shared_ptr<BlobDirectory> directory, BlobFile file)
         : directory_(std::move(directory)),
           file_(std::move(file)),
-          path_(directory_->path_of(file_.name().file_number, file_.name().kind)),
+          path_(directory_->path_of(file_.identity().file_number, file_.name().kind)),
           number_(directory_->cache.add_blob()) {}
     ~ColdBlob() override { directory_->cache.remove_blob(number_); }
     ColdBlob(const ColdBlob&) = delete;
@@ -64,7 +64,7 @@ class ColdBlob final : public Blob {
     bool waits_for_disk() const override { return waits_.are_recent() || is_far(); }
     bool is_far() const override {
         const std::shared_ptr<FarFiles>& far = directory_->options.far;
-        return far != nullptr && far->has(file_.name().file_number);
+        return far != nullptr && far->has(file_.identity().file_number);
     }
     Status verify() const override {
         return verify_blob_file(*directory_, file_.identity(), file_.name().kind);
@@ -91,12 +91,12 @@ class ColdBlob final : public Blob {
 Result<BlockCache::Block> ColdBlob::read_block(const BlockCache::Key& key) const {
     BlockCache& cache = directory_->cache;
     if (BlockCache::Block kept = cache.find(key)) return kept;
-    std::shared_ptr<const FarFile> far = directory_->find_far(file_.name().file_number);
+    std::shared_ptr<const FarFile> far = directory_->find_far(file_.identity().file_number);
     auto descriptor =
         far ? std::shared_ptr<const base::File>() : directory_->descriptors.open(path_);
     if (!descriptor.ok()) {
         if (descriptor.status().code() != base::Code::not_found) return descriptor.status();
-        far = directory_->find_far(file_.name().file_number);  // it may have just left
+        far = directory_->find_far(file_.identity().file_number);  // it may have just left
         if (far == nullptr) return Status::make_corrupt(file_.path(), ": the file is missing");
     }
     const AnyFile from = far ? AnyFile(*far) : AnyFile(**descriptor);
@@ -126,7 +126,8 @@ Result<BlobView> ColdBlob::read(uint64_t offset, uint64_t size) const {
 bool ColdBlob::announce(uint64_t offset, uint64_t size) const {
     const bool may_wait = waits_.take_hint();
     if (size == 0 || directory_->cache.announce(key_of(offset, size))) return false;
-    if (const std::shared_ptr<const FarFile> far = directory_->find_far(file_.name().file_number)) {
+    if (const std::shared_ptr<const FarFile> far =
+            directory_->find_far(file_.identity().file_number)) {
         announce_content(*far, file_.layout(), offset, size);
         return !far->is_cached(BlobLayout::page_offset(0) + offset, size);
     }

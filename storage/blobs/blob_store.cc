@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/bundle.h"
 #include "storage/blobs/blob_disk.h"
 
 namespace grape::storage::blobs {
@@ -20,7 +21,7 @@ class DiskBlobStore final : public BlobStore {
                                                uint32_t collection) override {
         return create_blob_writer(directory_, file_number, kind, collection);
     }
-    bool can_map() const override { return !is_encrypted() || far() != nullptr; }
+    bool can_map() const override { return (!is_encrypted() && is_aligned()) || far() != nullptr; }
     CacheCounts cache_counts() const override { return directory_->cache.counts(); }
     void clear_cache() override { directory_->cache.clear(); }
     size_t resize_cache(size_t bytes_max) noexcept override {
@@ -62,6 +63,11 @@ class DiskBlobStore final : public BlobStore {
 
   private:
     bool is_encrypted() const { return directory_->options.keys != nullptr; }
+    // All members of a snapshot file have the same alignment.
+    bool is_aligned() const {
+        const auto& bundle = directory_->options.directory.bundle();
+        return bundle == nullptr || bundle->members.begin()->second.offset % kMappedAlignment == 0;
+    }
     FarFiles* far() const { return directory_->options.far.get(); }
     base::Path unnamed_folder() const { return directory_->options.directory / "unnamed"; }
 
@@ -128,10 +134,10 @@ std::unique_ptr<BlobStore> make_disk_blob_store(const DiskBlobOptions& options) 
     return std::make_unique<DiskBlobStore>(options);
 }
 
-Status link_blob_file(const base::Path& from, const base::Path& to, uint64_t file_number,
-                      BlobKind kind, base::FileFaults* faults) {
-    const std::string name = blob_file_name(file_number, kind);
-    return base::link_file(from / name, to / name, faults);
+Status link_blob_file(const BlobPlace& from, const BlobPlace& to, BlobKind kind,
+                      base::FileFaults* faults) {
+    return base::link_file(from.folder / blob_file_name(from.file_number, kind),
+                           to.folder / blob_file_name(to.file_number, kind), faults);
 }
 
 std::unique_ptr<BlobStore> make_disk_blob_store(const base::Path& directory, uint64_t database_id,

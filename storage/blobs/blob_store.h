@@ -16,9 +16,15 @@ std::unique_ptr<BlobStore> make_disk_blob_store(
     const base::Path& directory, uint64_t database_id,
     std::shared_ptr<const crypto::Keyring> keys = nullptr, size_t cache_bytes = 0);
 std::unique_ptr<BlobStore> make_memory_blob_store();
-// Adds a blob file from the folder `files` of one database to that of another with the same id, as
-// a hard link. Fails if the file system does not allow this; the caller then copies the file.
-base::Status link_blob_file(const base::Path& from, const base::Path& to, uint64_t file_number,
-                            BlobKind kind, base::FileFaults* faults);
+
+struct BlobPlace {
+    const base::Path& folder;  // `files` of a database
+    uint64_t file_number;
+};
+// Gives a blob file a further place, as a hard link. Both databases must have the same id, and an
+// encrypted file must keep its number. Fails if the file system does not allow links; the caller
+// then copies the file.
+base::Status link_blob_file(const BlobPlace& from, const BlobPlace& to, BlobKind kind,
+                            base::FileFaults* faults);
 
 }  // namespace grape::storage::blobs

@@ -9,7 +9,10 @@ namespace grape::storage::stores {
 
 class ForwardingStore : public Store {
   public:
-    explicit ForwardingStore(std::unique_ptr<Store> inner) : inner_(std::move(inner)) {}
+    explicit ForwardingStore(std::unique_ptr<Store> inner)
+        : owned_(std::move(inner)), inner_(owned_.get()) {}
+    // `inner` must outlive this object.
+    explicit ForwardingStore(Store& inner) : inner_(&inner) {}
 
     base::Result<std::optional<std::string>> get(std::string_view key) const override {
         return inner_->get(key);
@@ -25,6 +28,9 @@ class ForwardingStore : public Store {
     }
     base::Result<uint64_t> estimate_bytes(std::string_view prefix) const override {
         return inner_->estimate_bytes(prefix);
+    }
+    base::Status write(const WriteBatch& batch, Sync sync) override {
+        return inner_->write(batch, sync);
     }
     base::Status sync() override { return inner_->sync(); }
     base::Status settle() override { return inner_->settle(); }
@@ -50,7 +56,8 @@ class ForwardingStore : public Store {
     Store& inner() const { return *inner_; }
 
   private:
-    const std::unique_ptr<Store> inner_;
+    const std::unique_ptr<Store> owned_;
+    Store* const inner_;
 };
 
 }  // namespace grape::storage::stores

@@ -15,7 +15,7 @@ from urllib.parse import quote
 
 import grapedb
 import pytest
-from archive_support import Proxy, add, grape, refusal, spans
+from archive_support import Proxy, add, content, grape, refusal, spans
 from cluster_support import Cluster, Load
 from programs import built
 from server_support import Server, wait_until
@@ -500,3 +500,21 @@ def test_a_server_that_becomes_a_cluster_goes_on_archiving(folder):
     with Cluster(folder, size=1, storage__archive=archive + "?interval=50ms&keep=1s") as cluster:
         wait_until(lambda: not os.path.exists(archive + "/GRAPE.former") and not os.listdir(archive + "/data"))
         wait_for_archive(cluster[1], archive)
+
+
+def test_a_cluster_restores_a_backup_and_copies_a_collection(folder):
+    with grapedb.open("single") as db:
+        add(db, 0, 200).create_index("n", "integer")
+        db.backup("backup")
+        wanted = content(db)
+    with Cluster(folder) as cluster, grapedb.open(url_of(cluster[1])) as db:
+        assert db.restore("backup") == {"collections": ["c"], "points": 200}
+        db.copy_collection("c", "before")
+        db.collection("c").delete(range(50))
+        assert db.restore("backup", missing=True, filter="n < 10")["points"] == 10
+        assert (db.collection("c").count(), content(db, "before")) == (160, wanted)
+        with pytest.raises(grapedb.ExistsError):
+            db.copy_collection("before", "c")
+        db.copy_collection("before", "c", replace=True)
+        assert content(db) == wanted
+        assert list(db.collection("c").info()["payload_schema"]) == ["n"]

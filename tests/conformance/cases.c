@@ -200,6 +200,14 @@ const char* url_instead(json_object* arguments) {
                                                                           : NULL;
 }
 
+json_object* restore_options(json_object* arguments) {
+    json_object* options = json_object_new_object();
+    json_object_object_foreach(arguments, key, value) {
+        if (strcmp(key, "path") != 0) json_object_object_add(options, key, json_object_get(value));
+    }
+    return options;
+}
+
 json_object* make_request(const struct step* step) {
     json_object* request = json_object_new_object();
     json_object_object_add(request, step->call, json_object_get(step->arguments));

@@ -62,6 +62,8 @@ json_object* parse_json(const char* text);
 const char* json_text(json_object* value);
 /* Returns the complete request of a step. The caller frees it. */
 json_object* make_request(const struct step* step);
+/* Returns the options of grape_restore() for the arguments of a step. The caller frees them. */
+json_object* restore_options(json_object* arguments);
 /* Sets the result of a step to the result in a reply. */
 void set_reply(struct outcome* out, const char* reply);
 

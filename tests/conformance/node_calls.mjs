@@ -94,6 +94,9 @@ export class Calls {
   backup({ path, collection }) {
     return this.#db.backup(join(this.#folder, path), { collection, progress: () => undefined });
   }
+  restore({ path, new_name: newName, ...options }) {
+    return this.#db.restore(join(this.#folder, path), { ...options, newName });
+  }
   database_info() { return this.#db.info(); }
   flush() { return this.#db.flush(); }
   optimize(_, name) { return (name ? this.#on(name) : this.#db).optimize(); }
@@ -116,6 +119,11 @@ export class Calls {
 
   async rename_collection({ new_name: newName, ...options }, name) {
     await this.#db.renameCollection(name, newName, options);
+    return true;
+  }
+
+  async copy_collection({ new_name: newName, ...options }, name) {
+    await this.#db.copyCollection(name, newName, options);
     return true;
   }
 

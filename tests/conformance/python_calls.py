@@ -129,6 +129,9 @@ class Calls:
         self._wait(self._db.backup(os.path.join(self._folder, path), collection=collection,
                                    progress=lambda done, total: None))
 
+    def restore(self, path, **options):
+        return self._wait(self._db.restore(os.path.join(self._folder, path), **options))
+
     def database_info(self):
         return self._wait(self._db.info())
 
@@ -172,6 +175,10 @@ class Calls:
 
     def rename_collection(self, collection_name, new_name, **options):
         self._wait(self._db.rename_collection(collection_name, new_name, **options))
+        return True
+
+    def copy_collection(self, collection_name, new_name, **options):
+        self._wait(self._db.copy_collection(collection_name, new_name, **options))
         return True
 
     def get_collection(self, collection_name):

@@ -93,7 +93,7 @@ def run_case(library, steps):
     for step in steps:
         call, arguments = step["call"], comparison.replace(step.get("arguments", {}))
         found = {"rest": databases["rest"].rest(call, arguments)} if call in ROUTES else {}
-        if call not in ("open", "close", "backup", "get_point"):
+        if call not in ("open", "close", "backup", "restore", "get_point"):
             for form, encoding in (("flatbuffers", JSON if call == "begin_transaction" else MIXED), ("json", JSON)):
                 send = databases[form].request_until_error if step.get("until_error") else databases[form].request
                 reply = send(encoding, request_of(step, arguments, transactions[form]))

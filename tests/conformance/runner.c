@@ -47,6 +47,16 @@ static void back_up(json_object* arguments, struct outcome* out) {
     (void)!CALL(grape_backup)(db, path, &options, &out->error);
 }
 
+static void restore(json_object* arguments, struct outcome* out) {
+    json_object* options = restore_options(arguments);
+    const char* path = path_in_case(json_object_get_string(member(arguments, "path")));
+    grape_buffer report = GRAPE_BUFFER_INIT;
+    if (CALL(grape_restore)(db, path, json_object_to_json_string(options), &report, &out->error) == GRAPE_OK)
+        out->result = json_tokener_parse(report.data);
+    grape_buffer_release(&report);
+    json_object_put(options);
+}
+
 static void begin_case(int asynchronous) {
     struct outcome out = {0};
     is_asynchronous = asynchronous;
@@ -338,6 +348,8 @@ static void run_step(const struct step* step, struct outcome* out) {
         CALL(grape_close)(db, &out->error);
     } else if (strcmp(step->call, "backup") == 0) {
         back_up(step->arguments, out);
+    } else if (strcmp(step->call, "restore") == 0) {
+        restore(step->arguments, out);
     } else if (strcmp(step->call, "get_point") == 0) {
         get_point(step->arguments, out);
     } else if (!is_asynchronous && strcmp(step->call, "get_changes") == 0) {

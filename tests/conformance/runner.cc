@@ -314,6 +314,15 @@ void back_up(json_object* arguments, outcome& out) {
     succeeded(CALL(db(), backup, path, options), out);
 }
 
+void restore(json_object* arguments, outcome& out) {
+    json_object* options = restore_options(arguments);
+    const std::string path = path_in_case(json_object_get_string(member(arguments, "path")));
+    const auto report = CALL(db(), restore, path, json_object_to_json_string(options));
+    json_object_put(options);
+    if (succeeded(report, out))
+        out.result = json_tokener_parse(std::string(report->view()).c_str());
+}
+
 void get_point(json_object* arguments, outcome& out) {
     json_object* id = member(arguments, "id");
     const std::string name = text_of(member(arguments, "collection_name"));
@@ -343,6 +352,8 @@ void run_step(const step* step, outcome* out) {
         succeeded(CALL(db(), close), *out);
     } else if (call == "backup") {
         back_up(step->arguments, *out);
+    } else if (call == "restore") {
+        restore(step->arguments, *out);
     } else if (call == "get_point") {
         get_point(step->arguments, *out);
     } else if (call == "request") {

@@ -8,7 +8,7 @@ BUILD_PACKAGES=(g++ ccache pkg-config python3 python3-venv ca-certificates
     libutf8proc-dev libstemmer-dev libsleef-dev
     libflatbuffers-dev flatbuffers-compiler libcli11-dev zlib1g-dev libsqlite3-dev)
 SERVER_PACKAGES=("${BUILD_PACKAGES[@]}" libuv1-dev libnghttp2-dev "libboost-dev (>= 1.81) | libboost1.81-dev" libssl-dev
-    libprotobuf-dev protobuf-compiler libyaml-cpp-dev libarchive-dev libzstd-dev)
+    libprotobuf-dev protobuf-compiler libyaml-cpp-dev libzstd-dev)
 TEST_PACKAGES=("${SERVER_PACKAGES[@]}" libgtest-dev libjson-c-dev python3-dev curl openssl
     libcurl4-openssl-dev)
 # clang-tidy reads the headers of all libraries.
@@ -25,7 +25,7 @@ declare -A PROGRAM_OF=([g++]=c++ [pkg-config]=pkg-config [python3]=python3
     [protobuf-compiler]=protoc [curl]=curl [openssl]=openssl [git]=git [clang-22]=clang++-22 [mandoc]=mandoc
     [sqlite3]=sqlite3 [abigail-tools]=abidiff [softhsm2]=softhsm2-util [chromium-driver]=chromedriver [mmdebstrap]=mmdebstrap)
 declare -A MODULE_OF=([libuv1-dev]=libuv [libnghttp2-dev]=libnghttp2 [libssl-dev]=openssl [libprotobuf-dev]=protobuf
-    [libyaml-cpp-dev]=yaml-cpp [libarchive-dev]=libarchive [libcurl4-openssl-dev]=libcurl [libzstd-dev]=libzstd
+    [libyaml-cpp-dev]=yaml-cpp [libcurl4-openssl-dev]=libcurl [libzstd-dev]=libzstd
     [libgtest-dev]=gtest [libbenchmark-dev]=benchmark)
 declare -A HEADER_OF=([libboost-dev]=boost/pfr/core.hpp)
 declare -A PYTHON_CHECK_OF=([python3-venv]='import ensurepip, venv'

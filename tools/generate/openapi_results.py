@@ -24,8 +24,8 @@ COMMIT = {
 }
 OPERATION_ID = about("the version of the changed points; null if there are none", nullable(COUNT))
 # The operations whose result is a boolean. Their reply has the commit in the member `grape`.
-WITH_BOOLEAN = ("create_collection", "update_collection", "delete_collection", "rename_collection", "update_aliases",
-                "erase_deleted")
+WITH_BOOLEAN = ("create_collection", "update_collection", "delete_collection", "rename_collection", "copy_collection",
+                "update_aliases", "erase_deleted")
 
 COMPONENTS: dict[str, Json] = {
     "Point": record(f"version {OPTIONAL}", **POINT),

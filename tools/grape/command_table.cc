@@ -337,6 +337,26 @@ const Command kBackup = {
     .examples = {{"", "grape backup my.grape /backup/monday.grape"}},
     .run = commands::run_backup};
 
+const Command kSnapshot = {
+    .name = "snapshot",
+    .summary = "copy a database to one file",
+    .text = {"The file is a snapshot like those of the server. Programs and commands open it "
+             "read-only, without unpacking it. Run `grape optimize` first, so that it has all "
+             "indexes."},
+    .arguments = {kDatabase, {.name = "FILE", .help = "must not exist", .value = Value::file}},
+    .options = kBackup.options,
+    .examples = {{"", "grape snapshot my.grape my.snapshot"}},
+    .run = commands::run_snapshot};
+
+const Command kCopy = {
+    .name = "copy",
+    .summary = "copy a collection within its database",
+    .text = {"The copy has the indexes of the original and shares its files, but is independent."},
+    .arguments = {kDatabase, kCollection, {.name = "NAME", .help = "name of the copy"}},
+    .options = {{.name = "replace", .help = "replace a collection that has this name"}},
+    .examples = {{"", "grape copy my.grape words words-before"}},
+    .run = commands::run_copy};
+
 const Argument kArchiveAddress = {.name = "ARCHIVE",
                                   .help = "folder, s3://BUCKET/FOLDER or archive+https://HOST/PATH",
                                   .value = Value::directory};
@@ -359,13 +379,14 @@ const Command kArchive = {
 
 const Command kRestore = {
     .name = "restore",
-    .summary = "restore a database or a collection from an archive",
-    .text = {"Restores the newest moment, unless --at or --commit names another one. If DATABASE "
-             "exists, one collection is copied into it, while programs may use it."},
-    .arguments = {kArchiveAddress,
+    .summary = "restore from a backup, a snapshot, an archive or an export",
+    .text = {"If DATABASE exists, the collections are copied into it, while programs may use it.",
+             "An archive gives its newest moment, unless --at or --commit names another one."},
+    .arguments = {{.name = "SOURCE",
+                   .help = "directory, file, s3://BUCKET/FOLDER or archive+https://HOST/PATH",
+                   .value = Value::file},
                   {.name = "DATABASE",
-                   .help =
-                       "a new directory, a database, or the URL of the server that writes ARCHIVE",
+                   .help = "a new directory, a database, or the URL of a server",
                    .value = Value::directory}},
     .options = {text_option("at", "TIME", "such as 2027-01-31T14:30:00Z, or -10m for the past"),
                 number_option("commit", "the state after this commit"),
@@ -383,7 +404,8 @@ const Command kRestore = {
                  .help = "make the new database the writer of the archive, instead of the old one"},
                 kQuiet},
     .examples =
-        {{"undo a wrong deletion",
+        {{"", "grape restore monday.grape my.grape --replace"},
+         {"undo a wrong deletion",
           "grape restore s3://backups/shop my.grape --at=-10m --collection words --missing"},
          {"after the loss of a disk", "grape restore s3://backups/shop my.grape --take-over"}},
     .run = commands::run_restore};
@@ -499,14 +521,18 @@ const Command kCluster = {.name = "cluster",
 
 }  // namespace
 
+const Command& commands::import_command() {
+    return kImport;
+}
+
 std::span<const Command> listed_commands() {
     static const std::array kAll = {
-        kCreate,      kImport,  kExport,       kOptimize,     kSearch,       kPairs,
-        kGet,         kScroll,  kCount,        kFacet,        kExplain,      kRecall,
-        kSetPayload,  kDelete,  kEraseDeleted, kCreateVector, kDeleteVector, kCreateIndex,
-        kDeleteIndex, kInfo,    kVerify,       kHealth,       kInspect,      kBackup,
-        kSalvage,     kArchive, kRestore,      kChangeKey,    kRequest,      kServe,
-        kCluster,     kHelp};
+        kCreate,      kImport, kExport,       kOptimize,     kSearch,       kPairs,
+        kGet,         kScroll, kCount,        kFacet,        kExplain,      kRecall,
+        kSetPayload,  kDelete, kEraseDeleted, kCreateVector, kDeleteVector, kCreateIndex,
+        kDeleteIndex, kInfo,   kVerify,       kHealth,       kInspect,      kBackup,
+        kSnapshot,    kCopy,   kSalvage,      kArchive,      kRestore,      kChangeKey,
+        kRequest,     kServe,  kCluster,      kHelp};
     return kAll;
 }
 

@@ -177,6 +177,17 @@ JNIEXPORT void JNICALL Java_io_github_grapedb_Native_backup(JNIEnv* env, jclass,
     });
 }
 
+JNIEXPORT jbyteArray JNICALL Java_io_github_grapedb_Native_restore(JNIEnv* env, jclass, jlong db,
+                                                                   jbyteArray source,
+                                                                   jbyteArray options) {
+    return run(env, [&] {
+        Reply reply;
+        call(env, grape_restore, as_db(db), as_string(env, source).c_str(),
+             as_string(env, options).c_str(), &reply);
+        return make_bytes(env, {reply.data, reply.size});
+    });
+}
+
 JNIEXPORT jbyteArray JNICALL Java_io_github_grapedb_Native_health(JNIEnv* env, jclass, jlong db) {
     return run(env, [&] {
         Reply reply;

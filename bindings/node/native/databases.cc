@@ -208,6 +208,30 @@ napi_value backup(napi_env env, napi_callback_info info) {
     });
 }
 
+napi_value restore(napi_env env, napi_callback_info info) {
+    Arguments arguments(env, info);
+    const double job = arguments.number(0);
+    grape_db* const db = arguments.db(1);
+    const std::string source = arguments.text(2), options = arguments.text(3);
+    if (!arguments.is_valid()) return nullptr;
+    const auto json = std::make_shared<std::string>();
+    const auto stop = std::make_shared<grape_stop>(grape_stop GRAPE_STOP_INIT);
+    const napi_value abort = make_abort(env, stop);
+    start(
+        env, {job, db, Lane::TEXTS, stop.get()},
+        [=](grape_error* error) {
+            grape_buffer report = GRAPE_BUFFER_INIT;
+            grape_set_stop(stop.get());
+            const grape_status status =
+                grape_restore(db, source.c_str(), options.c_str(), &report, error);
+            grape_set_stop(nullptr);
+            if (status == GRAPE_OK) json->assign(report.data, report.size);
+            grape_buffer_release(&report);
+        },
+        [=](napi_env own_env) { return make_text(own_env, json->data(), json->size()); });
+    return abort;
+}
+
 napi_value health(napi_env env, napi_callback_info info) {
     Arguments arguments(env, info);
     const double job = arguments.number(0);

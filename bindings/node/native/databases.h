@@ -9,6 +9,7 @@ namespace grape::node {
 napi_value open(napi_env env, napi_callback_info info);
 napi_value close(napi_env env, napi_callback_info info);
 napi_value backup(napi_env env, napi_callback_info info);
+napi_value restore(napi_env env, napi_callback_info info);
 napi_value health(napi_env env, napi_callback_info info);
 napi_value release_memory(napi_env env, napi_callback_info info);
 napi_value rest(napi_env env, napi_callback_info info);

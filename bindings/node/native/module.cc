@@ -62,6 +62,7 @@ napi_value init(napi_env env, napi_value exports) {
     add<submit>(env, exports, "submit");
     add<cancel>(env, exports, "cancel");
     add<backup>(env, exports, "backup");
+    add<restore>(env, exports, "restore");
     add<health>(env, exports, "health");
     add<release_memory>(env, exports, "releaseMemory");
     add<rest>(env, exports, "rest");

@@ -259,6 +259,14 @@ export class Connection {
                  { connection: this, progress: report });
   }
 
+  async restore<T>(source: string, options: object, signal?: AbortSignal): Promise<T> {
+    signal?.throwIfAborted();
+    const json = stringify(options, 'options');
+    let abort: (() => void) | undefined;
+    const reply = start<string>((job) => { abort = native.restore(job, this.#open, source, json); }, { connection: this });
+    return parse(await (signal == null || abort === undefined ? reply : abortable(reply, signal, abort))) as T;
+  }
+
   async releaseMemory(): Promise<void> {
     await start((job) => native.releaseMemory(job, this.#open), { connection: this });
   }

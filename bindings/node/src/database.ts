@@ -9,7 +9,7 @@ import type * as requests from './requests.js';
 import { readWritten } from './results.js';
 import type { Written } from './results.js';
 import { Transaction } from './transaction.js';
-import type { AliasOperation, CallOptions, Durability, Payload, WriteOptions } from './values.js';
+import type { AliasOperation, CallOptions, Durability, FilterLike, Payload, WriteOptions } from './values.js';
 import { Blobs, operationJson } from './vectors.js';
 
 export interface OpenOptions {
@@ -221,6 +221,14 @@ export class Database {
     await this.#connection.write('rename_collection', { collection_name: name, new_name: newName }, options);
   }
 
+  /**
+   * Makes an independent copy of a collection, which has its indexes and shares its files. With `replace`, a collection
+   * that has the new name is deleted in the same commit, and its aliases are taken over.
+   */
+  async copyCollection(name: string, newName: string, options: WriteOptions & { replace?: boolean } = {}): Promise<void> {
+    await this.#connection.write('copy_collection', { collection_name: name, new_name: newName }, options);
+  }
+
   // --- texts instead of vectors ---
 
   /**
@@ -398,6 +406,27 @@ export class Database {
       options.progress?.(done, total);
       options.signal?.throwIfAborted();
     });
+  }
+
+  /**
+   * Copies the collections of a backup, a snapshot file or an archive into this database. Browsers cannot do this.
+   *
+   * @param source a path for `open()`, such as `'s3://backups/shop?at=-10m'`
+   * @param options.collection restore only this collection
+   * @param options.newName its name in this database
+   * @param options.replace replace collections that exist; otherwise they are an error
+   * @param options.missing only add the points whose ids a collection lacks
+   * @param options.filter with `missing`, only those that match
+   * @param options.key the key of an encrypted source
+   */
+  async restore(
+    source: string,
+    options: { collection?: string; newName?: string; replace?: boolean; missing?: boolean; filter?: FilterLike;
+               key?: string; signal?: AbortSignal } = {},
+  ): Promise<{ collections: string[]; points: number }> {
+    checkNames(options, { collection: true, newName: true, replace: true, missing: true, filter: true, key: true, signal: true });
+    const { newName, signal, ...members } = options;
+    return this.#connection.restore(source, { ...members, new_name: newName }, signal);
   }
 
   /**

@@ -57,6 +57,8 @@ export interface Native {
   cancel(db: Handle, ticket: number): void;
   backup(job: number, db: Handle, path: string, collection: string | undefined,
          key: string | undefined): void;
+  /** Takes and returns JSON. The function stops the call. */
+  restore(job: number, db: Handle, source: string, options: string): (() => void) | undefined;
   /** Returns JSON. */
   health(job: number, db: Handle): void;
   releaseMemory(job: number, db: Handle): void;

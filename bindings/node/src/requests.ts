@@ -757,3 +757,16 @@ export interface FindPairs {
   /** Maximum number of points whose pairs are in one reply. Default: `1000`. */
   page_size?: number;
 }
+
+/** Makes an independent copy of a collection, with its settings and indexes. */
+export interface CopyCollection {
+  /** The name of the collection, or an alias. */
+  collection_name: string;
+  /** The name of the copy; must not be the name of an alias. */
+  new_name: string;
+  /**
+   * If a collection has the new name, delete it and take over its aliases, in the same commit.
+   * Default: `false`.
+   */
+  replace?: boolean;
+}

@@ -18,6 +18,7 @@ from ._types import Distance, Durability, VectorParams
 from .collection import Collection
 from .embedders import Embedder
 from .errors import Error, ExistsError, InvalidError, UnsupportedError
+from .filters import FilterLike, filter_json
 from .results import Written
 
 
@@ -214,6 +215,13 @@ class Database:
         self._send("rename_collection", {"collection_name": name, "new_name": new_name, "replace": replace},
                    durability, idempotency_key)
 
+    def copy_collection(self, name: str, new_name: str, *, replace: bool = False,
+                        durability: Durability | None = None, idempotency_key: str | None = None) -> None:
+        """Makes an independent copy of a collection, which has its indexes and shares its files. With `replace`, a
+        collection that has the new name is deleted in the same commit, and its aliases are taken over."""
+        self._send("copy_collection", {"collection_name": name, "new_name": new_name, "replace": replace},
+                   durability, idempotency_key)
+
     # --- texts instead of vectors ---
 
     def register_embedder(self, model: str, embedder: Embedder) -> None:
@@ -367,7 +375,7 @@ class Database:
         return report
 
     def backup(self, path: str | os.PathLike[str], *, collection: str | None = None, key: str | None = None,
-               progress: Callable[[int, int], object] | None = None) -> None:
+               progress: Callable[[int, int], object] | None = None, one_file: bool = False) -> None:
         """Copies the database to a new directory. Other threads can read and write meanwhile.
 
         Args:
@@ -375,9 +383,31 @@ class Database:
             key: Encrypts the copy with this key. Default: the key of the database, if it has one.
             progress: Called with the number of copied points and of all points. If it raises an
                 exception, the backup is cancelled and nothing is left at `path`.
+            one_file: Write a snapshot file instead, which `open()` reads in place.
         """
         self._connection.call(self._connection.native.backup, os.fsencode(path), collection,
-                              checked_key(key), progress)
+                              checked_key(key), progress, one_file)
+
+    def restore(self, source: str | os.PathLike[str], *, collection: str | None = None, new_name: str | None = None,
+                replace: bool = False, missing: bool = False, filter: FilterLike | None = None,
+                key: str | None = None) -> dict[str, Any]:
+        """Copies the collections of a backup, a snapshot file or an archive into this database. Returns the names
+        of the "collections" and the number of "points".
+
+        Args:
+            source: A path for `open()`, such as "s3://backups/shop?at=-10m".
+            collection: Restore only this collection.
+            new_name: Its name in this database.
+            replace: Replace collections that exist. Otherwise they are an error.
+            missing: Only add the points whose ids a collection lacks.
+            filter: With `missing`, only those that match.
+            key: The key of an encrypted source.
+        """
+        options, _ = requests.encode({"collection": collection, "new_name": new_name, "replace": replace,
+                                      "missing": missing, "filter": filter_json(filter), "key": checked_key(key)})
+        reply = self._connection.call(self._connection.native.restore, os.fsencode(source), options)
+        report: dict[str, Any] = json.loads(bytes(reply))
+        return report
 
 
 class Transaction:

@@ -284,10 +284,12 @@ PyObject* cancel(PyObject* self, PyObject* argument) {
 PyObject* backup(PyObject* self, PyObject* arguments) {
     const char* path = nullptr;
     grape_backup_options options = GRAPE_BACKUP_OPTIONS_INIT;
-    if (!PyArg_ParseTuple(arguments, "yzzO", &path, &options.collection, &options.key,
-                          &options.progress_ctx)) {
+    int one_file = 0;
+    if (!PyArg_ParseTuple(arguments, "yzzOp", &path, &options.collection, &options.key,
+                          &options.progress_ctx, &one_file)) {
         return nullptr;
     }
+    if (one_file != 0) options.flags = GRAPE_BACKUP_ONE_FILE;
     options.progress = report_progress;
     grape_error error;
     const auto call = [&] { return grape_backup(as_database(self)->db, path, &options, &error); };
@@ -295,6 +297,17 @@ PyObject* backup(PyObject* self, PyObject* arguments) {
     if (PyErr_Occurred() != nullptr) return nullptr;  // from report_progress()
     if (status < 0) return raise(error);
     Py_RETURN_NONE;
+}
+
+PyObject* restore(PyObject* self, PyObject* arguments) {
+    const char *source = nullptr, *options = nullptr;
+    if (!PyArg_ParseTuple(arguments, "yy", &source, &options)) return nullptr;
+    grape_buffer report = GRAPE_BUFFER_INIT;
+    grape_error error;
+    const auto call = [&] {
+        return grape_restore(as_database(self)->db, source, options, &report, &error);
+    };
+    return without_gil(call) < 0 ? raise(error) : make_buffer(report).release();
 }
 
 PyObject* health(PyObject* self, PyObject*) {
@@ -368,6 +381,7 @@ PyMethodDef methods[] = {
     {"upsert_arrow", upsert_table, METH_VARARGS, nullptr},
     {"cancel", cancel, METH_O, nullptr},
     {"backup", backup, METH_VARARGS, nullptr},
+    {"restore", restore, METH_VARARGS, nullptr},
     {"health", health, METH_NOARGS, nullptr},
     {"release_memory", release_memory, METH_NOARGS, nullptr},
     {"register_embedder", register_embedder, METH_VARARGS, nullptr},

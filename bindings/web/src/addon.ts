@@ -108,6 +108,9 @@ export const native: Native = {
     checkTexts([path], [collection, key]);
     start('backup', job, [db, path, collection, key]);
   },
+  restore() {
+    throw new GrapeError('GRAPE_E_UNSUPPORTED', 'restore() is not available in browsers; open the backup instead');
+  },
   releaseMemory: (job, db) => start('releaseMemory', job, [db]),
   health: (job, db) => start('health', job, [db]),
   rest(job, db, ...texts) {

@@ -15,6 +15,7 @@ const { backup } = common.Database.prototype;
 common.Database.prototype.backup = function (path, options) {
   return backup.call(this, nameOf(path), options);
 };
+delete common.Database.prototype.restore; // Browsers cannot restore.
 globalThis.forRunner = { json, api: { ...common, open: (path, options) => common.open(nameOf(path), options) } };
 
 // The runner loads its package with require().
@@ -23,7 +24,8 @@ mkdirSync(join(folder, 'dist'));
 writeFileSync(join(folder, 'index.js'), 'module.exports = forRunner.api;');
 writeFileSync(join(folder, 'dist/json.js'), 'module.exports = forRunner.json;');
 
-const applies = ({ needs, name }) => needs !== 'sharing' && name !== 'Missing parent directories are created';
+const applies = ({ needs, name }) => needs !== 'sharing' && name !== 'Missing parent directories are created'
+  && !name.startsWith('restore ');
 const files = process.argv.slice(2).map((path) => {
   const text = readFileSync(path, 'utf8');
   const { cases, ...others } = json.parse(text);

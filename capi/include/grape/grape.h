@@ -12,7 +12,7 @@
  *    8  Simple calls         collections, points and searches with plain C arrays
  *    9  Requests             grape_request: everything else, as JSON or FlatBuffers
  *   10  Asynchronous calls   grape_submit, grape_cancel, grape_interrupt, grape_poll
- *   11  Backup               grape_backup
+ *   11  Backup               grape_backup, grape_restore
  *   12  Qdrant's REST API    grape_rest
  *   13  Texts and models     grape_register_embedder
  *   14  Change feed          grape_changes
@@ -775,10 +775,12 @@ GRAPE_API GRAPE_CHECKED grape_status grape_poll_descriptor(grape_db* db, int32_t
  * The function must not close the database. */
 typedef int32_t (*grape_backup_fn)(void* ctx, uint64_t points_done, uint64_t points_total);
 
+enum { GRAPE_BACKUP_ONE_FILE = 1 /* write a snapshot file, which grape_open() reads in place */ };
+
 /** Options of grape_backup(). Initialise them with GRAPE_BACKUP_OPTIONS_INIT. */
 typedef struct grape_backup_options {
     uint32_t struct_size;     /* sizeof(grape_backup_options) */
-    uint32_t flags;           /* must be 0 */
+    uint32_t flags;           /* 0 or GRAPE_BACKUP_ONE_FILE */
     const char* collection;   /* copy only the collection with this name or alias; NULL: all */
     grape_backup_fn progress; /* called on the thread of grape_backup(); may be NULL */
     void* progress_ctx;       /* passed to `progress` */
@@ -804,6 +806,17 @@ GRAPE_API void grape_backup_options_init(grape_backup_options* options,
 GRAPE_API GRAPE_CHECKED grape_status grape_backup(grape_db* db, const char* path,
                                                   const grape_backup_options* options,
                                                   grape_error* error) GRAPE_NOEXCEPT;
+
+/** Copies collections of a backup, a snapshot file or an archive into an open database, a server or
+ *  a cluster. Each whole collection appears atomically. docs/backup.md has the details.
+ *
+ *  @param source        a path for grape_open(), such as "s3://backups/shop?at=-10m"
+ *  @param options_json  NULL: all collections, none of which may exist. Otherwise an object with any
+ *                       of "collection", "new_name", "replace", "missing", "filter" and "key"
+ *  @param report        may be NULL; receives JSON such as {"collections":["a"],"points":12} */
+GRAPE_API GRAPE_CHECKED grape_status grape_restore(grape_db* db, const char* source,
+                                                   const char* options_json, grape_buffer* report,
+                                                   grape_error* error) GRAPE_NOEXCEPT;
 
 /* 12  Qdrant's REST API
  * --------------------- */
@@ -960,8 +973,8 @@ GRAPE_API GRAPE_CHECKED grape_status grape_salvage(const char* path, const char*
 
 enum { GRAPE_ARCHIVE_VERIFY = 1 /* read and check all objects */ };
 
-/** Lists the moments that an archive can restore. To restore one, open it with grape_open() and
- *  call grape_backup(). Damage is not an error of this call; the report lists it.
+/** Lists the moments that an archive can restore. To restore one, call grape_restore().
+ *  Damage is not an error of this call; the report lists it.
  *
  *  @param key     NULL, or the key of the database; only GRAPE_ARCHIVE_VERIFY needs it
  *  @param report  receives JSON, as docs/archive.md describes it */
@@ -969,8 +982,7 @@ GRAPE_API GRAPE_CHECKED grape_status grape_describe_archive(const char* address,
                                                             uint64_t flags, grape_buffer* report,
                                                             grape_error* error) GRAPE_NOEXCEPT;
 
-/** Copies a collection from an archive or a backup into an open database, which must not be a URL.
- *  A collection with the same name is replaced atomically, and keeps its aliases.
+/** Does what grape_restore() does for one collection with "replace". `db` must not be a URL.
  *
  *  @param source    a path for grape_open(), such as "s3://backups/shop?at=-10m"
  *  @param key       NULL, or the key of the source

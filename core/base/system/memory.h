@@ -17,8 +17,10 @@ uint8_t* allocate_pages(size_t size, bool is_huge);
 void free_pages(uint8_t* data, size_t size);
 void make_read_only(uint8_t* data, size_t size);
 
-// Maps the first bytes of a file. The mapping stays valid after the handle is closed.
-int map_file(Handle handle, size_t size, bool is_writable, uint8_t*& out);
+// Every system can map a file from a multiple of this.
+inline constexpr size_t kMapAlignment = 64u << 10;
+// Maps a part of a file. The mapping stays valid after the handle is closed.
+int map_file(Handle handle, uint64_t offset, size_t size, bool is_writable, uint8_t*& out);
 void unmap_file(uint8_t* data, size_t size);
 // Reads a part of a mapping into memory, so that a failure is an error and not a signal. Where the
 // system cannot do that, returns EINVAL.

@@ -28,9 +28,10 @@ void make_read_only(uint8_t* data, size_t size) {
     ::mprotect(data, size, PROT_READ);
 }
 
-int map_file(Handle handle, size_t size, bool is_writable, uint8_t*& out) {
+int map_file(Handle handle, uint64_t offset, size_t size, bool is_writable, uint8_t*& out) {
     const int rights = is_writable ? PROT_READ | PROT_WRITE : PROT_READ;
-    void* const data = ::mmap(nullptr, size, rights, MAP_SHARED, handle, 0);
+    void* const data =
+        ::mmap(nullptr, size, rights, MAP_SHARED, handle, static_cast<off_t>(offset));
     if (data == MAP_FAILED) return errno;
     out = static_cast<uint8_t*>(data);
     return 0;

@@ -20,9 +20,9 @@ uint8_t* allocate(size_t size) {
     return static_cast<uint8_t*>(std::aligned_alloc(kPageBytes, rounded));
 }
 
-int read_all(Handle handle, MutableBytes out) {
+int read_all(Handle handle, uint64_t offset, MutableBytes out) {
     for (size_t done = 0, count = 0; done < out.size(); done += count) {
-        if (const int error = read(handle, done, out.subspan(done), count)) return error;
+        if (const int error = read(handle, offset + done, out.subspan(done), count)) return error;
         if (count == 0) return EIO;
     }
     return 0;
@@ -46,12 +46,12 @@ void free_pages(uint8_t* data, size_t) {
 
 void make_read_only(uint8_t*, size_t) {}
 
-int map_file(Handle handle, size_t size, bool is_writable, uint8_t*& out) {
+int map_file(Handle handle, uint64_t offset, size_t size, bool is_writable, uint8_t*& out) {
     if (!is_writable && (size > kMappedBytesMax || mapped_bytes > kMappedBytesMax - size))
         return ENOMEM;
     uint8_t* const data = is_writable ? allocate_pages(size, false) : allocate(size);
     if (data == nullptr) return ENOMEM;
-    if (const int error = is_writable ? 0 : read_all(handle, {data, size})) {
+    if (const int error = is_writable ? 0 : read_all(handle, offset, {data, size})) {
         std::free(data);
         return error;
     }

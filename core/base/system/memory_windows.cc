@@ -26,13 +26,14 @@ void make_read_only(uint8_t* data, size_t size) {
     VirtualProtect(data, size, PAGE_READONLY, &before);
 }
 
-int map_file(Handle handle, size_t size, bool is_writable, uint8_t*& out) {
+int map_file(Handle handle, uint64_t offset, size_t size, bool is_writable, uint8_t*& out) {
     const HANDLE section =
         CreateFileMappingW(windows::native(handle), nullptr,
                            is_writable ? PAGE_READWRITE : PAGE_READONLY, 0, 0, nullptr);
     if (section == nullptr) return windows::last_error();
     void* const data =
-        MapViewOfFile(section, is_writable ? FILE_MAP_WRITE : FILE_MAP_READ, 0, 0, size);
+        MapViewOfFile(section, is_writable ? FILE_MAP_WRITE : FILE_MAP_READ,
+                      static_cast<DWORD>(offset >> 32), static_cast<DWORD>(offset), size);
     const int error = windows::error_of(data != nullptr);
     CloseHandle(section);
     if (error == 0) out = static_cast<uint8_t*>(data);

@@ -175,7 +175,8 @@ Status Backup::fill(snapshot::Services& copy) {
                                options_.path / "files",
                                snapshot_->commit(),
                                options_.faults,
-                               [this](uint64_t points) { return report(points); }};
+                               [this](uint64_t points) { return report(points); },
+                               options_.keeps_deleted_data};
     for (const Chosen& each : chosen_) {
         GRAPE_TRY(copy_shard(shard_copy, each.collection, *each.shard));
     }

@@ -36,6 +36,8 @@ struct BackupOptions {
     // Unless this is empty, the copy has only the points for which it returns true. They keep
     // their versions. The collections must have no change feed.
     std::function<bool(const payload::PointId&)> keeps = {};
+    // Links or copies all files as they are, which is faster. For copies that no user gets.
+    bool keeps_deleted_data = false;
 };
 
 // After an error, nothing is left at `options.path`.

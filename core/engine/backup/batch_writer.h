@@ -16,6 +16,7 @@ class BatchWriter {
         batch_.put(key, value);
         return batch_.size_bytes() < kBatchBytes ? base::Status() : flush();
     }
+    void remove(std::string_view key) { batch_.remove(key); }
     // Writes the last batch. Must be called before the store is read or closed.
     base::Status flush() {
         if (batch_.empty()) return {};

@@ -2,12 +2,15 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <utility>
 
 #include "core/engine/backup/batch_writer.h"
 #include "core/engine/commit/segment_records.h"
 #include "core/engine/maintenance/compaction.h"
 #include "core/engine/maintenance/compaction_choice.h"
+#include "core/engine/payloads/rewrite_payloads.h"
+#include "core/index/dense/clean_copies.h"
 #include "storage/blobs/blob_store.h"
 
 namespace grape::engine::backup {
@@ -27,38 +30,48 @@ class Copier {
            const snapshot::ShardState& state)
         : copy_(copy),
           collection_(collection),
+          target_(copy.as != nullptr ? copy.as : collection),
           state_(state),
           rows_(state.rows),
-          shard_(collection->shard()),
+          shard_(target_->shard()),
           out_(*copy.to.store) {}
 
     Status run();
 
   private:
+    Status find_deleted_data();
     Status copy_files();
+    Status put_record(std::string_view key, const storage::SegmentRecord& record);
     Status copy_section(const storage::Blob& blob, BlobKind kind, uint32_t index,
                         storage::SegmentRecord record);
     Result<storage::BlobIdentity> copy_file(const storage::Blob& blob, BlobKind kind);
-    Status copy_point(std::string_view key, storage::PointKey point, std::string_view value);
+    Status copy_point(storage::PointKey point, std::string_view value);
     Status copy_points();
     Status copy_ids();
     Status copy_id(std::string_view key, std::string_view value, uint64_t& found);
     Status put_tombstones(uint32_t row);
     Status put_vectors();
+    Status open_own_fields(snapshot::ShardState& state);
     Status flush();
     Status check_count(std::string_view what, uint64_t found) const;
 
     const ShardCopy& copy_;
     const std::shared_ptr<const snapshot::Collection>& collection_;
+    const std::shared_ptr<const snapshot::Collection>& target_;
     const snapshot::ShardState& state_;
     const snapshot::RowTable& rows_;
-    const storage::ShardKey shard_;
+    const storage::ShardKey shard_;  // of the target
     BatchWriter out_;
     std::map<uint64_t, storage::BlobIdentity> files_;  // copied files, by their old numbers
+    // What removes deleted data. Files that flush() replaces are not copied.
+    std::vector<maintenance::CompactionPlan> compactions_;
+    std::vector<size_t> rewritten_payloads_;  // ascending places in PayloadState::parts()
+    std::map<uint64_t, index::dense::WriteContent> clean_indexes_;
 };
 
 Status Copier::run() {
     GRAPE_TRY(out_.put(storage::shard_key(shard_), storage::encode(state_.version)));
+    if (!copy_.keeps_deleted_data) GRAPE_TRY(find_deleted_data());
     GRAPE_TRY(copy_files());
     GRAPE_TRY(copy_points());
     GRAPE_TRY(copy_ids());
@@ -67,6 +80,40 @@ Status Copier::run() {
     if (small) GRAPE_TRY(put_vectors());
     GRAPE_TRY(out_.flush());
     return small ? Status() : flush();
+}
+
+Status Copier::find_deleted_data() {
+    GRAPE_DCHECK(copy_.as == nullptr);  // flush() deletes files by their old numbers
+    const auto skip = [this](const storage::Blob& blob) {
+        files_[blob.identity().file_number] = blob.identity();
+    };
+    snapshot::ShardState without_rows = state_;
+    without_rows.row_files = nullptr;
+    compactions_ = maintenance::plans_for_deleted_data(target_->number(), without_rows, false);
+    for (const maintenance::CompactionPlan& plan : compactions_) {
+        for (const snapshot::VectorSegments& segments : state_.vectors) {
+            for (const index::SegmentView& segment : segments.all) {
+                if (std::ranges::count(plan.files, segment.data->id()) != 0)
+                    skip(static_cast<const index::VectorFile&>(*segment.data).blob());
+            }
+        }
+        if (!plan.all_indexes) continue;
+        for (const snapshot::FieldSegments& field : state_.fields) {
+            for (const auto& segment : field.files) skip(segment->section().blob());
+        }
+    }
+    const auto parts = state_.payloads.parts();
+    for (size_t part = 0; part < parts.size(); ++part) {
+        GRAPE_ASSIGN(const uint32_t dead, payloads::count_dead(*parts[part].file, rows_));
+        if (dead == 0) continue;
+        rewritten_payloads_.push_back(part);
+        skip(parts[part].file->blob());
+    }
+    for (const snapshot::VectorSegments& segments : state_.vectors) {
+        GRAPE_ASSIGN(auto copies, index::dense::clean_copies(segments, rows_.high()));
+        clean_indexes_.merge(copies);
+    }
+    return {};
 }
 
 Status Copier::copy_files() {
@@ -94,51 +141,52 @@ Status Copier::copy_files() {
     for (const snapshot::PayloadState::Part& part : state_.payloads.parts()) {
         storage::SegmentRecord record = state_.payloads.record_of(*part.file);
         GRAPE_ASSIGN(record.blob, copy_file(part.file->blob(), BlobKind::payloads));
-        files_[record.blob.file_number] = record.blob;
-        GRAPE_TRY(
-            out_.put(snapshot::payload_file_key(shard_, *part.file), storage::encode(record)));
-        GRAPE_TRY(copy_.on_points(0));
+        GRAPE_TRY(put_record(snapshot::payload_file_key(shard_, record.blob), record));
     }
     return {};
 }
 
-// Copies the file of a section, unless that is done already, and adds the record of the section.
-Status Copier::copy_section(const storage::Blob& blob, BlobKind kind, uint32_t index,
-                            storage::SegmentRecord record) {
-    const uint64_t number = blob.identity().file_number;
-    if (!files_.contains(number)) {
-        GRAPE_ASSIGN(files_[number], copy_file(blob, kind));
-        GRAPE_TRY(copy_.on_points(0));
-    }
-    record.blob = files_[number];
-    return out_.put(storage::segment_key(shard_, index, record.segment_id),
-                    storage::encode(record));
+// Writes the record at once, so that garbage collection finds the file after a failure.
+Status Copier::put_record(std::string_view key, const storage::SegmentRecord& record) {
+    out_.remove(storage::file_key(record.blob.file_number));
+    GRAPE_TRY(out_.put(key, storage::encode(record)));
+    GRAPE_TRY(out_.flush());
+    return copy_.on_points(0);
 }
 
-// A copied file has the same number, and the same bytes unless the copy has another database id.
+Status Copier::copy_section(const storage::Blob& blob, BlobKind kind, uint32_t index,
+                            storage::SegmentRecord record) {
+    GRAPE_ASSIGN(record.blob, copy_file(blob, kind));
+    return put_record(storage::segment_key(shard_, index, record.segment_id), record);
+}
+
+// Does nothing if the file is copied already.
 Result<storage::BlobIdentity> Copier::copy_file(const storage::Blob& blob, BlobKind kind) {
-    const uint64_t number = blob.identity().file_number;
-    const bool linked =
-        !copy_.from_files.empty() &&
-        storage::blobs::link_blob_file(copy_.from_files, copy_.to_files, number, kind, copy_.faults)
-            .ok();
-    if (linked) {
-        GRAPE_TRY(blob.verify());
-        return blob.identity();
+    const uint64_t old_number = blob.identity().file_number;
+    if (const auto known = files_.find(old_number); known != files_.end()) return known->second;
+    storage::BlobIdentity& copied = files_[old_number] = blob.identity();
+    if (copy_.as != nullptr) {
+        GRAPE_ASSIGN(copied.file_number, copy_.to.next_file_number());
     }
-    constexpr uint64_t kPieceBytes = 1u << 20;
+    const auto clean = clean_indexes_.find(old_number);
+    if (clean == clean_indexes_.end() && !copy_.from_files.empty() &&
+        storage::blobs::link_blob_file({copy_.from_files, old_number},
+                                       {copy_.to_files, copied.file_number}, kind, copy_.faults)
+            .ok()) {
+        if (copy_.as == nullptr) GRAPE_TRY(blob.verify());
+        return copied;
+    }
     GRAPE_ASSIGN(const std::unique_ptr<storage::BlobWriter> writer,
-                 copy_.to.blobs->create(number, kind, collection_->number()));
-    for (uint64_t offset = 0; offset < blob.content_bytes(); offset += kPieceBytes) {
-        const uint64_t size = std::min(kPieceBytes, blob.content_bytes() - offset);
-        GRAPE_ASSIGN(const storage::BlobView piece, blob.read(offset, size));
-        GRAPE_TRY(writer->append(piece.bytes()));
-    }
-    return writer->finish();
+                 copy_.to.blobs->create(copied.file_number, kind, target_->number()));
+    GRAPE_TRY(clean != clean_indexes_.end() ? clean->second(*writer)
+                                            : writer->append_until(blob, blob.content_bytes()));
+    GRAPE_ASSIGN(copied, writer->finish());
+    return copied;
 }
 
 // A payload of a later pass may have been moved to a file that the snapshot lacks.
-Status Copier::copy_point(std::string_view key, storage::PointKey point, std::string_view value) {
+Status Copier::copy_point(storage::PointKey point, std::string_view value) {
+    const std::string key = storage::point_key(shard_, point.row, point.version);
     if (point.version <= state_.payloads.moved_until) return out_.put(key, value);
     const Result<storage::PointValue> stored = storage::decode_point(value);
     if (!stored.ok() || !stored->is_moved()) return out_.put(key, value);
@@ -155,13 +203,14 @@ Status Copier::copy_points() {
         if (!rows_.alive(point->row) || rows_.payload_version(point->row) != point->version) {
             return {};
         }
-        GRAPE_TRY(copy_point(key, *point, value));
+        GRAPE_TRY(copy_point(*point, value));
         bytes += value.size();
         if (++found < reported + kPointsPerReport && bytes < kBytesPerReport) return {};
         bytes = 0;
         return copy_.on_points(found - std::exchange(reported, found));
     };
-    GRAPE_TRY(storage::scan(*copy_.from.store, storage::shard_prefix(Tree::points, shard_), copy));
+    GRAPE_TRY(storage::scan(*copy_.from.store,
+                            storage::shard_prefix(Tree::points, collection_->shard()), copy));
     GRAPE_TRY(copy_.on_points(found - reported));
     return check_count("points", found);
 }
@@ -169,7 +218,7 @@ Status Copier::copy_points() {
 Status Copier::copy_ids() {
     uint64_t found = 0;
     GRAPE_TRY(storage::scan(
-        *copy_.from.store, storage::shard_prefix(Tree::ids, shard_),
+        *copy_.from.store, storage::shard_prefix(Tree::ids, collection_->shard()),
         [&](std::string_view key, std::string_view value) { return copy_id(key, value, found); }));
     return check_count("ids", found);
 }
@@ -183,7 +232,7 @@ Status Copier::copy_id(std::string_view key, std::string_view value, uint64_t& f
         ++found;
         if (rows_.own_version(entry.row) > entry.created_version)
             GRAPE_TRY(put_tombstones(entry.row));
-        return out_.put(key, storage::encode_id_entries({entry}));
+        return out_.put(storage::id_key(shard_, id), storage::encode_id_entries({entry}));
     }
     return {};
 }
@@ -226,6 +275,23 @@ Status Copier::put_vectors() {
     return {};
 }
 
+// A flush deletes the files of payload indexes that it merges, so it must not see those of the
+// source, whose numbers are still in use.
+Status Copier::open_own_fields(snapshot::ShardState& state) {
+    for (snapshot::FieldSegments& field : state.fields) {
+        for (auto& segment : field.files) {
+            const index::field::FieldSection& section = segment->section();
+            GRAPE_ASSIGN(std::shared_ptr<storage::Blob> blob,
+                         copy_.to.files->open(files_.at(section.blob().identity().file_number),
+                                              BlobKind::fields, target_->side_placement()));
+            GRAPE_ASSIGN(segment,
+                         index::field::FieldSegment::open(std::move(blob), section.location(),
+                                                          field.type, segment->id()));
+        }
+    }
+    return {};
+}
+
 // Flushes the shard as the source would, but into the copy: writes the vectors and payload index
 // entries that are not in files yet, and a row file. Runs on a private copy of the shard without
 // its graphs, whose records are written already, and without the source's row files and logs.
@@ -234,12 +300,24 @@ Status Copier::flush() {
     state->row_files = nullptr;
     state->log_files.clear();
     for (snapshot::VectorSegments& segments : state->vectors) segments.drop_indexes();
+    if (copy_.as != nullptr) GRAPE_TRY(open_own_fields(*state));
     commit::CommitQueueState database;
     database.database.commit = copy_.commit;
-    database.database.put({collection_, std::make_shared<snapshot::LazyShard>(std::move(state))},
+    database.database.put({target_, std::make_shared<snapshot::LazyShard>(std::move(state))},
                           base::next_writer());
     commit::CommitQueue queue(copy_.to, std::move(database));
-    return maintenance::run_compaction(copy_.to, queue, {collection_->number(), {}}).status();
+    if (compactions_.empty()) compactions_.push_back({target_->number(), {}});
+    for (const maintenance::CompactionPlan& plan : compactions_) {
+        GRAPE_TRY(maintenance::run_compaction(copy_.to, queue, plan).status());
+        GRAPE_TRY(copy_.on_points(0));
+    }
+    // A file without live payloads leaves the list, which moves the later ones.
+    for (const size_t part : std::views::reverse(rewritten_payloads_)) {
+        const auto shard = payloads::CurrentShard::find(copy_.to, target_->number());
+        GRAPE_TRY(payloads::rewrite_files(copy_.to, queue, shard, {part, 1}, {}));
+        GRAPE_TRY(copy_.on_points(0));
+    }
+    return {};
 }
 
 }  // namespace

@@ -118,7 +118,7 @@ Status Background::rewrite_deleted(uint32_t number, index::StopToken stop) {
         if (shard == nullptr) return {};
         GRAPE_TRY(remove_stray_vectors(services_, *found->collection, *shard));
         commit::trim_whole_feed(services_, found->collection->name());  // what a crash has left
-        plans = plans_for_deleted_data(number, *shard);
+        plans = plans_for_deleted_data(number, *shard, true);
     }
     for (CompactionPlan& plan : plans) {
         GRAPE_TRY(stop.check_now());

@@ -185,7 +185,8 @@ CompactionPlan compaction_plan(const snapshot::Sizes& sizes, const snapshot::Col
 
 // There is one plan for each vector file, so that files do not grow.
 std::vector<CompactionPlan> plans_for_deleted_data(uint32_t collection,
-                                                   const snapshot::ShardState& state) {
+                                                   const snapshot::ShardState& state,
+                                                   bool joins_fields) {
     std::vector<CompactionPlan> plans;
     for (auto& [number, file] : vector_files(state)) {
         if (file.has_deleted_entries || file.unused() != 0) {
@@ -194,7 +195,8 @@ std::vector<CompactionPlan> plans_for_deleted_data(uint32_t collection,
     }
     const bool has_old_rows =
         state.row_files != nullptr && state.row_files->has_ids_beyond(state.rows);
-    if (has_old_rows || has_scattered_field(state) || has_outdated_field_data(state)) {
+    if (has_old_rows || (joins_fields && has_scattered_field(state)) ||
+        has_outdated_field_data(state)) {
         if (plans.empty()) plans.push_back({collection, {}});
         plans.back().all_indexes = true;
     }

@@ -18,9 +18,11 @@ CompactionPlan compaction_plan(const snapshot::Sizes& sizes, const snapshot::Col
                                const snapshot::ShardState& state);
 
 // Returns the compactions that remove all deleted and replaced data from the vector files, row
-// files and payload indexes of the shard. They also merge the segments of payload indexes.
+// files and payload indexes of the shard. With `joins_fields`, they also merge the segments of
+// payload indexes.
 std::vector<CompactionPlan> plans_for_deleted_data(uint32_t collection,
-                                                   const snapshot::ShardState& state);
+                                                   const snapshot::ShardState& state,
+                                                   bool joins_fields);
 
 // Whether over a quarter of the entries in the files of a payload index would be outdated after
 // `added` more.

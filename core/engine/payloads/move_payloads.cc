@@ -153,7 +153,8 @@ void Move::advance(storage::WriteBatch& batch, PayloadState& payloads) const {
     payloads.pass.reset();
     if (payloads.parts().empty()) return;
     const storage::payloads::PayloadFile& last = *payloads.parts().back().file;
-    batch.put(snapshot::payload_file_key(key_, last), storage::encode(payloads.record_of(last)));
+    batch.put(snapshot::payload_file_key(key_, last.blob().identity()),
+              storage::encode(payloads.record_of(last)));
 }
 
 }  // namespace

@@ -54,11 +54,11 @@ Status NewPayloadFile::add_to_shard(commit::CommitQueue& commit_queue, size_t fi
         for (const snapshot::PayloadState::Part& part : payloads.parts().subspan(first, count)) {
             old_files.push_back(part.file->blob().identity().file_number);
             staged.delete_file(old_files.back());
-            staged.batch().remove(snapshot::payload_file_key(key, *part.file));
+            staged.batch().remove(snapshot::payload_file_key(key, part.file->blob().identity()));
         }
         payloads.replace(first, count, std::span(&file_, 1));
         if (file_ == nullptr) return Status();
-        staged.batch().put(snapshot::payload_file_key(key, *file_),
+        staged.batch().put(snapshot::payload_file_key(key, file_->blob().identity()),
                            storage::encode(payloads.record_of(*file_)));
         if (count == 0) earlier = std::exchange(payloads.later, next);
         staged.add_file(number_);

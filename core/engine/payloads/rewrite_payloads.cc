@@ -96,20 +96,24 @@ std::optional<FileRun> choose_rewrite(const snapshot::Sizes& sizes,
     return choose_join(sizes, payloads);
 }
 
+Result<uint32_t> count_dead(const PayloadFile& file, const snapshot::RowTable& rows) {
+    uint32_t dead = file.count();
+    for (LiveEntries entries(file, rows);; entries.pass(), --dead) {
+        GRAPE_ASSIGN(const PayloadEntry* const entry, entries.peek());
+        if (entry == nullptr) return dead;
+    }
+}
+
 Result<uint32_t> count_dead(commit::CommitQueue& commit_queue, const CurrentShard& shard,
                             size_t part) {
     const snapshot::PayloadState& before = shard.state->payloads;
     const PayloadFile& file = *before.parts()[part].file;
-    uint32_t dead = file.count();
-    for (LiveEntries entries(file, shard.state->rows);; entries.pass(), --dead) {
-        const Result<const PayloadEntry*> entry = entries.peek();
-        if (!entry.ok()) return note_damage(commit_queue, shard, part, entry.status());
-        if (*entry == nullptr) break;
-    }
+    const Result<uint32_t> dead = count_dead(file, shard.state->rows);
+    if (!dead.ok()) return note_damage(commit_queue, shard, part, dead.status());
     const auto set = [&](commit::StagedCommit&, commit::StagedShard& now) {
         GRAPE_DCHECK(now.state->payloads.parts()[part].file.get() == &file);
         snapshot::PayloadState::Use& use = now.state->payloads.uses[part];
-        use = {std::min(file.count(), dead + use.dead - before.uses[part].dead), true, false};
+        use = {std::min(file.count(), *dead + use.dead - before.uses[part].dead), true, false};
         return Status();
     };
     GRAPE_TRY(commit_queue.run_on_shard(shard.collection->number(), {.sync = false}, set));

@@ -18,6 +18,9 @@ std::optional<size_t> find_uncounted(const snapshot::PayloadState& payloads);
 std::optional<FileRun> choose_rewrite(const snapshot::Sizes& sizes,
                                       const snapshot::PayloadState& payloads);
 
+base::Result<uint32_t> count_dead(const storage::payloads::PayloadFile& file,
+                                  const snapshot::RowTable& rows);
+
 // These mark a file as damaged if it cannot be read, and then return Code::corrupt.
 // Counts the dead entries of a file, and returns their number.
 base::Result<uint32_t> count_dead(commit::CommitQueue& commit_queue, const CurrentShard& shard,

@@ -136,27 +136,23 @@ Status Recovery::read_deleted_collections() {
 }
 
 Status Recovery::read_segments() {
-    return storage::scan(
-        store_, storage::tree_prefix(Tree::segments),
-        [&](std::string_view raw_key, std::string_view value) -> Status {
-            const auto key = storage::parse_segment_key(raw_key);
-            if (!key) return Status::make_corrupt("store: malformed segment key");
-            GRAPE_ASSIGN(const storage::SegmentRecord segment, storage::decode_segment(value));
-            named_files_.insert(segment.blob.file_number);
-            const auto found = shards_.find(key->shard);
-            if (found == shards_.end()) return {};  // deleted; its keys are removed later
-            ShardInputs& inputs = *found->second.inputs;
-            inputs.segments.emplace_back(*key, segment);
-            found->second.last_segment_id =
-                std::max(found->second.last_segment_id, segment.segment_id);
-            found->second.last_checkpoint =
-                std::max(found->second.last_checkpoint, segment.checkpoint);
-            if (key->index == storage::kRowTableIndex) {
-                inputs.has_row_files = true;
-                inputs.checkpoint = std::max(inputs.checkpoint, segment.checkpoint);
-            }
-            return {};
-        });
+    return storage::scan(store_, storage::tree_prefix(Tree::segments),
+                         [&](std::string_view raw_key, std::string_view value) -> Status {
+                             const auto key = storage::parse_segment_key(raw_key);
+                             if (!key) return Status::make_corrupt("store: malformed segment key");
+                             GRAPE_ASSIGN(const storage::SegmentRecord segment,
+                                          storage::decode_segment(value));
+                             named_files_.insert(segment.blob.file_number);
+                             const auto found = shards_.find(key->shard);
+                             if (found == shards_.end())
+                                 return {};  // deleted; its keys are removed later
+                             found->second.inputs->add_segment(*key, segment);
+                             found->second.last_segment_id =
+                                 std::max(found->second.last_segment_id, segment.segment_id);
+                             found->second.last_checkpoint =
+                                 std::max(found->second.last_checkpoint, segment.checkpoint);
+                             return {};
+                         });
 }
 
 Status Recovery::read_versions() {

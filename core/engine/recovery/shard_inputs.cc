@@ -6,6 +6,14 @@ namespace grape::engine::recovery {
 
 using base::Status;
 
+void ShardInputs::add_segment(const storage::SegmentKey& key,
+                              const storage::SegmentRecord& record) {
+    segments.emplace_back(key, record);
+    if (key.index != storage::kRowTableIndex) return;
+    has_row_files = true;
+    checkpoint = std::max(checkpoint, record.checkpoint);
+}
+
 uint64_t ShardInputs::first_after_checkpoint() const {
     for (const auto& [commit, change] : changes) {
         if (change.version.number > checkpoint) return commit;

@@ -27,6 +27,7 @@ struct ShardInputs {
     storage::ShardVersion version;
     base::Status damage;  // in the log or the commit records, if it affects this shard
 
+    void add_segment(const storage::SegmentKey& key, const storage::SegmentRecord& record);
     // Returns the first commit whose change is newer than the row files, or UINT64_MAX if there is
     // none.
     uint64_t first_after_checkpoint() const;

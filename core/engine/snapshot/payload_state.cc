@@ -121,8 +121,8 @@ storage::SegmentRecord PayloadState::record_of(const PayloadFile& file) const {
             .checkpoint = moved_until};
 }
 
-std::string payload_file_key(storage::ShardKey shard, const PayloadFile& file) {
-    return storage::segment_key(shard, storage::kPayloadIndex, file.blob().identity().file_number);
+std::string payload_file_key(storage::ShardKey shard, const storage::BlobIdentity& file) {
+    return storage::segment_key(shard, storage::kPayloadIndex, file.file_number);
 }
 
 }  // namespace grape::engine::snapshot

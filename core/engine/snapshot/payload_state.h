@@ -91,6 +91,6 @@ class PayloadState {
     std::shared_ptr<const std::vector<Part>> parts_;
 };
 
-std::string payload_file_key(storage::ShardKey shard, const storage::payloads::PayloadFile& file);
+std::string payload_file_key(storage::ShardKey shard, const storage::BlobIdentity& file);
 
 }  // namespace grape::engine::snapshot

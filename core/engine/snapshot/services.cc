@@ -37,6 +37,7 @@ void Services::retry_removals() const {
 }
 
 base::Result<uint64_t> Services::next_file_number() {
+    if (numbers_from != nullptr) return numbers_from->next_file_number();
     const uint64_t number = last_file_number.fetch_add(1) + 1;
     storage::WriteBatch batch;
     batch.put(storage::file_key(number), "");

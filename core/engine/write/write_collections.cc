@@ -195,6 +195,38 @@ Result<uint32_t> require_alias(commit::StagedCommit& staged, const std::string& 
     return entry->collection;
 }
 
+Status take_next_number(commit::StagedCommit& staged) {
+    uint32_t& next = staged.state().next_collection;
+    if (const auto& keys = staged.services().keys; keys != nullptr) {
+        const Status added = keys->add({next});
+        // Whether or not the key is on disk, the collection is certainly not created.
+        if (added.code() == base::Code::unknown_outcome) return Status::make_io(added.message());
+        GRAPE_TRY(added);
+    }
+    staged.batch().put(storage::settings_key(), storage::encode(storage::Settings{++next}));
+    return {};
+}
+
+// Deletes any collection with the name in `record`, and gives its aliases to this one.
+Status put_instead(commit::StagedCommit& staged, storage::CollectionRecord record,
+                   std::shared_ptr<const snapshot::LazyShard> shard) {
+    const std::string name = record.name;
+    const uint32_t number = record.number;
+    std::vector<std::string> aliases;
+    if (const snapshot::NameTable::Entry* old = staged.state().names.find(name)) {
+        staged.state().names.for_each_alias(
+            old->collection, [&](const auto& each) { aliases.push_back(each.name); });
+    }
+    bool existed = false;
+    GRAPE_TRY(apply_delete(staged, {name}, &existed));
+    GRAPE_ASSIGN(std::shared_ptr<const snapshot::Collection> collection,
+                 snapshot::Collection::make(std::move(record)));
+    put_collection(staged, std::move(collection), std::move(shard));
+    staged.state().names.put({name, number, false}, staged.writer());
+    for (const std::string& alias : aliases) put_alias(staged, alias, number);
+    return {};
+}
+
 struct AliasAction {
     commit::StagedCommit& staged;
     const std::string path;
@@ -241,15 +273,7 @@ Status apply_create(commit::StagedCommit& staged, const request::CreateCollectio
     GRAPE_TRY(check_settings(record.settings));
     if (record.change_feed_commits != 0) GRAPE_TRY(commit::allow_feeds(staged));
     GRAPE_TRY(allow_new_settings(staged, request.config));
-    if (const auto& keys = staged.services().keys; keys != nullptr) {
-        const Status added = keys->add({number});
-        // Whether or not the key is on disk, the collection is certainly not created.
-        if (added.code() == base::Code::unknown_outcome) return Status::make_io(added.message());
-        GRAPE_TRY(added);
-    }
-    ++staged.state().next_collection;
-    staged.batch().put(storage::settings_key(),
-                       storage::encode(storage::Settings{staged.state().next_collection}));
+    GRAPE_TRY(take_next_number(staged));
     GRAPE_ASSIGN(std::shared_ptr<const snapshot::Collection> collection,
                  snapshot::Collection::make(std::move(record)));
     auto state = std::make_shared<snapshot::ShardState>(collection->vectors());
@@ -337,23 +361,10 @@ Status apply_delete(commit::StagedCommit& staged, const request::DeleteCollectio
 Status apply_replace(commit::StagedCommit& staged, const std::string& name,
                      const std::string& replacement) {
     GRAPE_ASSIGN(const snapshot::CollectionState* found, staged.find(replacement));
-    const snapshot::CollectionState source = *found;
-    const uint32_t number = source.collection->number();
-    std::vector<std::string> aliases;
-    if (const snapshot::NameTable::Entry* old = staged.state().names.find(name)) {
-        staged.state().names.for_each_alias(
-            old->collection, [&](const auto& each) { aliases.push_back(each.name); });
-    }
-    bool existed = false;
-    GRAPE_TRY(apply_delete(staged, {name}, &existed));
-    storage::CollectionRecord record = source.collection->record();
+    storage::CollectionRecord record = found->collection->record();
     record.name = name;
-    GRAPE_ASSIGN(std::shared_ptr<const snapshot::Collection> renamed,
-                 snapshot::Collection::make(std::move(record)));
-    put_collection(staged, std::move(renamed), source.shard);
+    GRAPE_TRY(put_instead(staged, std::move(record), found->shard));
     staged.state().names.erase(replacement, staged.writer());
-    staged.state().names.put({name, number, false}, staged.writer());
-    for (const std::string& alias : aliases) put_alias(staged, alias, number);
     return {};
 }
 
@@ -369,6 +380,30 @@ Status apply_rename(commit::StagedCommit& staged, const request::RenameCollectio
     if (taken != nullptr && (taken->alias || !request.replace))
         return check_free(staged.state(), request.new_name, "new_name");
     return apply_replace(staged, request.new_name, request.collection);
+}
+
+Status check_copy(const snapshot::DatabaseState& state, const request::CopyCollection& request) {
+    GRAPE_TRY(request::check_new_collection_name(request.new_name, "new_name"));
+    const snapshot::NameTable::Entry* taken = state.names.find(request.new_name);
+    if (taken == nullptr || taken->alias || !request.replace)
+        return check_free(state, request.new_name, "new_name");
+    const snapshot::NameTable::Entry* source = state.names.find(request.collection);
+    if (source == nullptr || source->collection != taken->collection) return {};
+    return Status::make_invalid("new_name: a collection cannot replace itself");
+}
+
+Status apply_begin_copy(commit::StagedCommit& staged) {
+    GRAPE_TRY(staged.services().require_version_0_6());  // for files with the number of another
+    staged.batch().put(storage::deleted_collection_key(staged.state().next_collection), "");
+    return take_next_number(staged);
+}
+
+Status apply_end_copy(commit::StagedCommit& staged, storage::CollectionRecord record,
+                      std::shared_ptr<const snapshot::ShardState> shard) {
+    staged.batch().remove(storage::deleted_collection_key(record.number));
+    record.created_commit = staged.commit();
+    return put_instead(staged, std::move(record),
+                       std::make_shared<snapshot::LazyShard>(std::move(shard)));
 }
 
 Status apply_aliases(commit::StagedCommit& staged, const request::UpdateAliases& request) {

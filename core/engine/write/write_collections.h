@@ -15,6 +15,14 @@ base::Status apply_delete(commit::StagedCommit& staged, const request::DeleteCol
 base::Status apply_replace(commit::StagedCommit& staged, const std::string& name,
                            const std::string& replacement);
 base::Status apply_rename(commit::StagedCommit& staged, const request::RenameCollection& request);
+// Fails if the copy cannot get its name.
+base::Status check_copy(const snapshot::DatabaseState& state,
+                        const request::CopyCollection& request);
+// Takes the next number of a collection, and lists it as deleted until apply_end_copy().
+base::Status apply_begin_copy(commit::StagedCommit& staged);
+// Adds the collection, in the place of any that has its name.
+base::Status apply_end_copy(commit::StagedCommit& staged, storage::CollectionRecord record,
+                            std::shared_ptr<const snapshot::ShardState> shard);
 base::Status apply_aliases(commit::StagedCommit& staged, const request::UpdateAliases& request);
 
 }  // namespace grape::engine::write

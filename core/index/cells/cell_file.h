@@ -107,7 +107,8 @@ class CellFile {
     uint32_t cell_count() const { return static_cast<uint32_t>(cells_.size()); }
     // Does not touch the bytes if they are in memory. The list is valid as long as `held`.
     base::Result<CodeList> read(uint32_t cell, Held& held) const;
-    bool announce(uint32_t cell) const;  // see Blob::announce()
+    uint64_t offset_of(uint32_t cell) const { return places_[cell].at; }  // in the blob
+    bool announce(uint32_t cell) const;                                   // see Blob::announce()
     base::Result<Centres> read_centres() const;
     // Call this before the file is shared.
     void set_curve(const WalkCurve& curve) { curve_ = curve; }

@@ -21,6 +21,7 @@ class NodeArray {
     // The array must lie within the blob. Without `may_map`, memory() stays null.
     base::Status place(uint64_t offset, size_t stride, uint32_t count, bool may_map = true);
 
+    uint64_t offset() const { return offset_; }  // in the blob
     size_t stride() const { return stride_; }
     base::Result<storage::BlobView> read(uint32_t first, uint32_t count) const;
     // Tells the disk that read() will be called.

@@ -144,6 +144,9 @@ std::span<const Alternative> alternatives_of<RequestBody>() {
         {.name = "find_pairs",
          .type = type_of<FindPairs>,
          .emplace = emplace<RequestBody, FindPairs>},
+        {.name = "copy_collection",
+         .type = type_of<CopyCollection>,
+         .emplace = emplace<RequestBody, CopyCollection>},
     };
     return list;
 }

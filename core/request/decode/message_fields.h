@@ -137,6 +137,8 @@ const MessageType& type_of<FacetNumbers>();
 template <>
 const MessageType& type_of<FindPairs>();
 template <>
+const MessageType& type_of<CopyCollection>();
+template <>
 std::span<const Alternative> alternatives_of<AliasOperation>();
 template <>
 std::span<const Alternative> alternatives_of<PointOperation>();

@@ -143,6 +143,12 @@ constexpr Field kRenameCollection[] = {
     field<&RenameCollection::new_name, as::CollectionName>("new_name", 1, {.mandatory = true}),
     field<&RenameCollection::replace>("replace", 2),
 };
+constexpr Field kCopyCollection[] = {
+    field<&CopyCollection::collection, as::CollectionName>("collection_name", 0,
+                                                           {.mandatory = true}),
+    field<&CopyCollection::new_name, as::CollectionName>("new_name", 1, {.mandatory = true}),
+    field<&CopyCollection::replace>("replace", 2),
+};
 
 }  // namespace
 
@@ -298,6 +304,13 @@ template <>
 const MessageType& type_of<RenameCollection>() {
     static constexpr MessageType type{
         .fields = kRenameCollection, .ignored = "timeout", .finish = finisher<RenameCollection>()};
+    return type;
+}
+
+template <>
+const MessageType& type_of<CopyCollection>() {
+    static constexpr MessageType type{
+        .fields = kCopyCollection, .ignored = "timeout", .finish = finisher<CopyCollection>()};
     return type;
 }
 

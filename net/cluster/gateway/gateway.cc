@@ -10,6 +10,7 @@
 #include "net/cluster/gateway/examples.h"
 #include "net/cluster/gateway/groups.h"
 #include "net/cluster/gateway/reads.h"
+#include "net/cluster/gateway/restores.h"
 #include "net/cluster/gateway/searches.h"
 #include "net/cluster/gateway/writes.h"
 
@@ -137,6 +138,10 @@ struct Dispatch {
     Body operator()(const request::RenameCollection&) const {
         return Status::make_unsupported(
             "rename_collection: not supported in a cluster; use an alias");
+    }
+    Body operator()(const request::CopyCollection& request) const {
+        GRAPE_TRY(copy_collection(context.host, defaults, request));
+        return reply::ReplyBody(reply::WriteReply{.boolean_result = true});
     }
     Body operator()(request::EraseDeleted) const {
         GRAPE_TRY(context.host.erase_deleted());

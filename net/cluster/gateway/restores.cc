@@ -6,6 +6,8 @@
 #include "core/engine/archive/address.h"
 #include "core/engine/archive/binding.h"
 #include "core/engine/snapshot/vector_model.h"
+#include "core/request/validate.h"
+#include "net/cluster/gateway/copies.h"
 #include "net/cluster/gateway/regions.h"
 #include "net/cluster/gateway/sharded.h"
 #include "net/cluster/host/founding.h"
@@ -274,6 +276,33 @@ Status restore_collection(host::Host& host, const Defaults& defaults, const std:
     Temporary copy(host);
     GRAPE_TRY(fill_temporary(host, copy, fill));
     return stage_collection(host, defaults, name, copy.place());
+}
+
+Status copy_collection(host::Host& host, const Defaults& defaults,
+                       const request::CopyCollection& request) {
+    const std::string& name = request.new_name;
+    GRAPE_TRY(request::check_new_collection_name(name, "new_name"));
+    const auto find_source = [&]() -> Result<std::string> {
+        GRAPE_ASSIGN(const auto catalogue, host.latest_catalogue(kUnavailableMs));
+        GRAPE_ASSIGN(std::string source, catalogue->resolve(request.collection));
+        const Result<std::string> taken = catalogue->resolve(name);
+        if (taken.ok() && (*taken != name || !request.replace)) {
+            return Status::make_exists("new_name: there is already ",
+                                       *taken != name ? "an alias" : "a collection", " named '",
+                                       name, "'")
+                .with_detail(base::Detail::collection);
+        }
+        if (source != name) return source;
+        return Status::make_invalid("new_name: a collection cannot replace itself");
+    };
+    GRAPE_ASSIGN(const std::string source, find_source());
+    return copy_out(host, source, std::nullopt, [&](engine::Database& points) {
+        return restore_collection(host, defaults, name, [&](engine::Database& copy) -> Status {
+            GRAPE_TRY(copy.restore_collection(
+                points, {source, name, [&host] { return host.check_running(); }}));
+            return find_source().status();  // the name may have been taken meanwhile
+        });
+    });
 }
 
 Status restore_shard(host::Host& host, const std::string& name, uint64_t shard_id,

@@ -13,6 +13,9 @@ namespace grape::net::cluster::gateway {
 // aliases that are free.
 base::Status restore_collection(host::Host& host, const Defaults& defaults, const std::string& name,
                                 const UseDatabase& fill);
+// Copies the points of one moment, as a snapshot and its restore would.
+base::Status copy_collection(host::Host& host, const Defaults& defaults,
+                             const request::CopyCollection& request);
 // Moves the collections of the single server that has become this node into the cluster, and
 // deletes its database. Does nothing if there is none.
 base::Status take_over_database(host::Host& host, const Defaults& defaults);

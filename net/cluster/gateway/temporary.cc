@@ -1,8 +1,6 @@
 #include "net/cluster/gateway/temporary.h"
 
-#include <algorithm>
-
-#include "core/engine/read/stored_vector.h"
+#include "core/engine/point_copy.h"
 
 namespace grape::net::cluster::gateway {
 
@@ -11,32 +9,7 @@ using base::Status;
 
 namespace {
 
-constexpr uint64_t kCopyPageBytes = 4u << 20;
 constexpr uint64_t kCopyReplyBytesMax = 300u << 20;  // enough for the largest point
-
-// Copies one page, and advances `scroll`. Returns false after the last one.
-Result<bool> copy_page(const Place& source, request::ScrollPoints& scroll, const Place& target) {
-    GRAPE_ASSIGN(auto page, get_from(source, scroll));
-    request::UpsertPoints upsert;
-    upsert.collection = scroll.collection;
-    uint64_t bytes = 0;
-    for (reply::ReplyPoint& point : page.points) {
-        request::PointInput& input = upsert.points.emplace_back();
-        input.id = std::move(point.id);
-        input.payload = std::move(*point.payload);
-        bytes += input.payload.size();
-        for (reply::ReplyVector& each : *point.vectors) {
-            bytes += (each.values.size() + each.indices.size()) * sizeof(float);
-            std::string name = std::move(each.name);
-            input.vectors.push_back({std::move(name), engine::read::input_of(std::move(each))});
-        }
-    }
-    GRAPE_TRY(target(std::move(upsert)).status());
-    scroll.offset = page.next_page_offset;
-    scroll.limit = bytes > kCopyPageBytes ? (scroll.limit + 1) / 2
-                                          : std::min(2 * scroll.limit, kCopyPagePointsMax);
-    return scroll.offset.has_value();
-}
 
 }  // namespace
 
@@ -85,20 +58,18 @@ Status create_indexes(const reply::CollectionInfo& info, const std::string& name
 
 Status copy_points(const host::Host& host, const Place& source, const std::string& name,
                    const Place& target) {
-    request::ScrollPoints scroll;
-    scroll.collection = name;
-    scroll.limit = 1;  // the size of the points is not known yet
-    scroll.with_vectors.kind = request::WithVectors::Kind::all;
-    for (;;) {
+    const auto read = [&source](request::RequestBody body) -> Result<reply::ReplyBody> {
+        GRAPE_ASSIGN(reply::Reply reply, source(std::move(body)));
+        return std::move(reply.body);
+    };
+    const auto write = [&](engine::CopiedPoints points) {
+        return target(engine::upsert_of(name, std::move(points))).status();
+    };
+    const auto check = [&host]() -> Status {
         GRAPE_TRY(host.check_running());
-        GRAPE_TRY(host.shards().check_disk());
-        const Result<bool> has_more = copy_page(source, scroll, target);
-        if (has_more.status().code() == base::Code::limit && scroll.limit > 1) {
-            scroll.limit = 1;  // these points are much larger than the previous ones
-        } else if (!has_more.ok() || !*has_more) {
-            return has_more.status();
-        }
-    }
+        return host.shards().check_disk();
+    };
+    return engine::PointCopy{read, name, write, check}.copy_all();
 }
 
 }  // namespace grape::net::cluster::gateway

@@ -463,6 +463,7 @@ Status ShardData::back_up(const base::Path& path, const KeptCommit* kept, const 
         return room.ok();
     };
     engine::backup::BackupOptions options = {path, "", has_room};
+    options.keeps_deleted_data = true;
     if (kept != nullptr) options.commit = kept->index;
     if (half != nullptr) options.keeps = std::bind_front(&Half::contains, half);
     const Status copied = room.ok() ? open->database->back_up(options) : room;

@@ -1,7 +1,7 @@
 #include "net/server/call/kept_vectors.h"
 
 #include "core/base/check.h"
-#include "net/server/snapshots/archive.h"
+#include "net/server/snapshots/checksum.h"
 
 namespace grape::net::server::call {
 

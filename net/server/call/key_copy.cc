@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "core/engine/read/stored_vector.h"
+#include "core/engine/point_copy.h"
 #include "core/request/decode/json_filter.h"
 #include "core/rest/errors.h"
 #include "core/rest/key_states.h"
@@ -28,7 +28,7 @@ class KeyCopy {
     Status run();
 
   private:
-    static constexpr size_t kIdsPerPage = 8192, kPointsPerWriteMax = 1024, kWriteBytes = 4u << 20;
+    static constexpr size_t kIdsPerPage = 8192;
     // Writers wait for the last round, so earlier ones go on until little has changed.
     static constexpr size_t kRoundsMax = 8, kFewChanges = 1000;
 
@@ -37,8 +37,8 @@ class KeyCopy {
     Status advance(KeyState to);
     Status fill_and_activate();
     Result<size_t> copy_changes();
-    Status copy_points(std::span<const PointId> ids);
-    Result<size_t> copy_at_once(std::span<const PointId> ids);
+    Result<reply::ReplyBody> read_points(request::RequestBody get);
+    Status write_points(engine::CopiedPoints points);
 
     const std::string collection_;
     const rest::Execute& execute_;
@@ -46,7 +46,8 @@ class KeyCopy {
     request::FilterPtr filter_;
     KeyState state_ = KeyState::missing;  // of the target
     std::map<PointId, uint64_t> copied_;  // the versions in the source
-    size_t points_per_write_ = 1;         // their size is not known at first
+    engine::PointCopy points_ = {std::bind_front(&KeyCopy::read_points, this), collection_,
+                                 std::bind_front(&KeyCopy::write_points, this)};
 };
 
 Status KeyCopy::read(const JsonValue& arguments) {
@@ -86,43 +87,17 @@ Result<reply::ReplyTo<Body>> KeyCopy::run_in(const std::string& tag, Body body) 
     return std::get<reply::ReplyTo<Body>>(std::move(reply.body));
 }
 
-// Returns the size of the points.
-Result<size_t> KeyCopy::copy_at_once(std::span<const PointId> ids) {
-    request::GetPoints get = {collection_, {ids.begin(), ids.end()}, {}, {}};
-    get.with_payload.kind = request::WithPayload::Kind::all;
-    get.with_vectors.kind = request::WithVectors::Kind::all;
-    GRAPE_ASSIGN(reply::PointsReply found, run_in(source_, std::move(get)));
-    request::UpsertPoints upsert = {collection_, {}};
-    size_t bytes = 0;
-    for (reply::ReplyPoint& point : found.points) {
-        request::PointInput& input = upsert.points.emplace_back(
-            request::PointInput{point.id, {}, std::move(point.payload).value_or("")});
-        bytes += input.payload.size();
-        for (reply::ReplyVector& each : *point.vectors) {
-            bytes += (each.values.size() + each.indices.size()) * sizeof(float);
-            std::string name = std::move(each.name);
-            input.vectors.push_back({std::move(name), engine::read::input_of(std::move(each))});
-        }
-    }
-    if (!upsert.points.empty()) GRAPE_TRY(run_in(target_, std::move(upsert)).status());
-    for (const reply::ReplyPoint& point : found.points) copied_[point.id] = point.version;
-    return bytes;
+Result<reply::ReplyBody> KeyCopy::read_points(request::RequestBody get) {
+    GRAPE_ASSIGN(reply::PointsReply found,
+                 run_in(source_, std::get<request::GetPoints>(std::move(get))));
+    return reply::ReplyBody(std::move(found));
 }
 
-Status KeyCopy::copy_points(std::span<const PointId> ids) {
-    while (!ids.empty()) {
-        const size_t count = std::min(points_per_write_, ids.size());
-        const Result<size_t> bytes = copy_at_once(ids.first(count));
-        if (bytes.status().code() == base::Code::limit && count > 1) {
-            points_per_write_ = 1;
-            continue;
-        }
-        GRAPE_TRY(bytes.status());
-        ids = ids.subspan(count);
-        points_per_write_ = *bytes > kWriteBytes
-                                ? (count + 1) / 2
-                                : std::clamp(2 * count, points_per_write_, kPointsPerWriteMax);
-    }
+Status KeyCopy::write_points(engine::CopiedPoints points) {
+    std::map<PointId, uint64_t> versions;
+    for (const reply::ReplyPoint& point : points) versions[point.id] = point.version;
+    GRAPE_TRY(run_in(target_, engine::upsert_of(collection_, std::move(points))).status());
+    for (const auto& [id, version] : versions) copied_[id] = version;
     return {};
 }
 
@@ -139,7 +114,7 @@ Result<size_t> KeyCopy::copy_changes() {
             if (known.empty() || known.mapped() != point.version) changed.push_back(point.id);
             copied_.insert(std::move(known));  // a later round deletes it if it is gone by now
         }
-        GRAPE_TRY(copy_points(changed));
+        GRAPE_TRY(points_.copy(changed));
         changes += changed.size();
         scroll.offset = page.next_page_offset;
     } while (scroll.offset);

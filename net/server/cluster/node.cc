@@ -168,6 +168,7 @@ class ClusterNode final : public call::Cluster {
         // A name may mean another vector now.
         if (reply.status().code() == base::Code::invalid ||
             std::holds_alternative<request::DeleteVectorName>(request.body) ||
+            std::holds_alternative<request::CopyCollection>(request.body) ||
             std::holds_alternative<request::DeleteCollection>(request.body)) {
             const base::MutexLock lock(mutex_);
             known_texts_.clear();

@@ -3,7 +3,7 @@
 #include <cctype>
 #include <utility>
 
-#include "net/server/snapshots/archive.h"
+#include "net/server/snapshots/checksum.h"
 #include "net/server/snapshots/scratch.h"
 #include "net/server/snapshots/shelf.h"
 #include "storage/objects/http_store.h"

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "net/server/snapshots/archive.h"
+#include "net/server/snapshots/checksum.h"
 
 namespace grape::net::server::snapshots {
 

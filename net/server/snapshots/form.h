@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "net/server/snapshots/archive.h"
+#include "net/server/snapshots/checksum.h"
 
 namespace grape::net::server::snapshots {
 

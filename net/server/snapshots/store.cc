@@ -1,7 +1,5 @@
 #include "net/server/snapshots/store.h"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
@@ -63,31 +61,12 @@ uint64_t size_of_files(const std::string& directory) {
     return bytes;
 }
 
-// `check` gets the number of bytes that are about to be written.
-Status receive_and_unpack(const Store::Restore& restore,
-                          const std::function<Status(uint64_t)>& check, const std::string& path,
-                          const std::string& directory) {
-    const std::string_view checksum = restore.checksum;
-    GRAPE_ASSIGN(File file, File::open(path, File::Mode::create, nullptr));
-    uint64_t size = 0;
-    GRAPE_TRY(restore.source([&](std::string_view part) {
-        GRAPE_TRY(check(part.size()));
-        return file.write_at(std::exchange(size, size + part.size()), base::as_bytes(part));
-    }));
-    GRAPE_ASSIGN(file, File::open(path, File::Mode::read, nullptr));
-    if (!checksum.empty()) {
-        GRAPE_ASSIGN(const std::string actual, sha256_of(file));
-        const auto is_same = [](unsigned char given, char found) {
-            return std::tolower(given) == found;
-        };
-        if (!std::ranges::equal(checksum, actual, is_same)) {
-            return Status::make_invalid("checksum: does not match; that of the snapshot is ",
-                                        actual);
-        }
-    }
-    GRAPE_TRY(check(size));
-    GRAPE_TRY(unpack_archive(file, directory));
-    return base::remove_file(path, nullptr);
+Status check_checksum(std::string_view expected, const std::string& actual) {
+    const auto is_same = [](unsigned char given, char found) {
+        return std::tolower(given) == found;
+    };
+    if (expected.empty() || std::ranges::equal(expected, actual, is_same)) return {};
+    return Status::make_invalid("checksum: does not match; that of the snapshot is ", actual);
 }
 
 Result<std::vector<std::string>> collections_in(engine::Database& snapshot) {
@@ -107,10 +86,8 @@ Result<std::string> choose_collection(engine::Database& snapshot, const Store::R
 
 constexpr uint64_t kPageBytesMax = 300u << 20;  // enough for the largest point
 
-Status open_unpacked(engine::OpenOptions options, const UseDatabase& use) {
+Status open_received(engine::OpenOptions options, const UseDatabase& use) {
     options.sizes.reply_bytes_max = kPageBytesMax;
-    options.create_if_missing = false;
-    options.background = false;
     const Result<std::unique_ptr<engine::Database>> snapshot = engine::Database::open(options);
     if (snapshot.status().code() == base::Code::key) {
         return Status::make_key("snapshot: encrypted with a key that this server does not have");
@@ -144,12 +121,11 @@ Status Store::restore_into(engine::Database& database, const Restore& restore) c
     if (engine::OpenOptions source = restore.archive; !source.path.empty()) {
         source.key = key_;
         source.memory_bytes_max = memory_bytes_max_;
-        source.sizes.reply_bytes_max = kPageBytesMax;
         return database.restore_collection(
             source, {restore.from.empty() ? restore.collection : restore.from, restore.collection,
                      [&] { return check_restore(restore); }});
     }
-    return unpack(restore, [&](engine::Database& snapshot) -> Status {
+    return receive(restore, [&](engine::Database& snapshot) -> Status {
         GRAPE_ASSIGN(const std::string from, choose_collection(snapshot, restore));
         return database.restore_collection(
             snapshot, {from, restore.collection, [&] { return check_restore(restore); }});
@@ -157,7 +133,7 @@ Status Store::restore_into(engine::Database& database, const Restore& restore) c
 }
 
 Status Store::restore_all(const TargetOf& target_of, const Restore& restore) const {
-    return unpack(restore, [&](engine::Database& snapshot) -> Status {
+    return receive(restore, [&](engine::Database& snapshot) -> Status {
         GRAPE_ASSIGN(const std::vector<std::string> names, collections_in(snapshot));
         std::vector<WithDatabase> targets(names.size());
         for (size_t i = 0; i < names.size(); ++i) {
@@ -179,16 +155,22 @@ Status Store::check_restore(const Restore& restore, uint64_t bytes) const {
     return check_room(bytes);
 }
 
-Status Store::unpack(const Restore& restore, const UseDatabase& use) const {
+Status Store::receive(const Restore& restore, const UseDatabase& use) const {
     GRAPE_ASSIGN(const auto scratch, Scratch::make(directory_));
-    const std::string copy = scratch->path_of("database");
-    const auto check = [&](uint64_t bytes) { return check_restore(restore, bytes); };
-    GRAPE_TRY(receive_and_unpack(restore, check, scratch->path_of("archive"), copy));
+    const std::string path = scratch->path_of("snapshot");
+    GRAPE_ASSIGN(File file, File::open(path, File::Mode::create, nullptr));
+    GRAPE_ASSIGN(const std::string checksum, write_with_checksum(file, [&](const Sink& write) {
+                     return restore.source([&](std::string_view part) -> Status {
+                         GRAPE_TRY(check_restore(restore, part.size()));
+                         return write(part);
+                     });
+                 }));
+    GRAPE_TRY(check_checksum(restore.checksum, checksum));
     engine::OpenOptions options;
-    options.path = copy;
+    GRAPE_ASSIGN(options.path, storage::directory::open_snapshot_file(path, "snapshot"));
     options.memory_bytes_max = memory_bytes_max_;
-    if (::access(cat(copy, "/KEYS").c_str(), F_OK) == 0) options.key = key_;
-    return open_unpacked(options, use);
+    if (base::exists(options.path / "KEYS")) options.key = key_;
+    return open_received(options, use);
 }
 
 Result<Description> Store::find(const std::string& folder, std::string_view name) const {
@@ -283,8 +265,13 @@ Status Store::copy_in_turn(const WithDatabase& with_database, const Subject& sub
 Result<Description> Store::shelve(const std::string& copy, const std::string& archive,
                                   const Subject& subject) const {
     GRAPE_TRY(check_room(size_of_files(copy)));
-    const base::Path file = base::Path(archive).limited_to(directory_.for_writing().permissions());
-    GRAPE_ASSIGN(const std::string checksum, write_archive(copy, file));
+    const base::Path path = base::Path(archive).limited_to(directory_.for_writing().permissions());
+    GRAPE_ASSIGN(File file, File::open(path, File::Mode::create, nullptr));
+    GRAPE_ASSIGN(
+        const std::string checksum,
+        write_with_checksum(file, std::bind_front(storage::directory::pack_directory, copy)));
+    GRAPE_TRY(file.sync());
+    file.close();
 
     const std::string folder = folder_of(subject), name = new_name(subject);
     GRAPE_TRY(shelf_->add(folder, name, archive, checksum));

@@ -18,7 +18,7 @@
 #include "core/base/file.h"
 #include "core/base/mutex.h"
 #include "core/engine/database.h"
-#include "net/server/snapshots/archive.h"
+#include "net/server/snapshots/checksum.h"
 #include "net/server/snapshots/scratch.h"
 #include "net/server/snapshots/shelf.h"
 
@@ -112,7 +112,7 @@ class Store {
     base::Status restore_into(engine::Database& database, const Restore& restore) const;
     base::Status check_restore(const Restore& restore, uint64_t bytes = 0) const;
     // Calls `use` with the database in the snapshot.
-    base::Status unpack(const Restore& restore, const UseDatabase& use) const;
+    base::Status receive(const Restore& restore, const UseDatabase& use) const;
 
     const Folder directory_;
     const std::unique_ptr<Shelf> shelf_;

@@ -9,6 +9,7 @@ namespace grape::cli::commands {
 
 support::Exit run_create(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_import(const syntax::Arguments& arguments, support::Output& out);
+const syntax::Command& import_command();  // from the table of commands
 support::Exit run_import_qdrant(const syntax::Arguments& arguments, support::Output& out);
 // Whether FILE is a folder or a document. If not, throws a Failure for the options that need one.
 bool imports_documents(const syntax::Arguments& arguments);
@@ -16,6 +17,8 @@ support::Exit run_import_documents(const syntax::Arguments& arguments, support::
 // Throws a Failure if an import of a file has options that need --from-qdrant.
 void refuse_qdrant_options(const syntax::Arguments& arguments);
 support::Exit run_backup(const syntax::Arguments& arguments, support::Output& out);
+support::Exit run_snapshot(const syntax::Arguments& arguments, support::Output& out);
+support::Exit run_copy(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_export(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_optimize(const syntax::Arguments& arguments, support::Output& out);
 support::Exit run_erase_deleted(const syntax::Arguments& arguments, support::Output& out);

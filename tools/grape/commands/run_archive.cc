@@ -1,16 +1,14 @@
 // The commands `grape archive` and `grape restore`.
 #include <algorithm>
 #include <cerrno>
-#include <chrono>
 #include <cstring>
 #include <optional>
 
 #include "core/base/system/files.h"
 #include "core/base/system/permissions.h"
+#include "tools/grape/commands/imported_export.h"
 #include "tools/grape/commands/last_moment.h"
-#include "tools/grape/commands/missing_points.h"
 #include "tools/grape/commands/run.h"
-#include "tools/grape/input/qdrant_server.h"
 #include "tools/grape/requests/filter_option.h"
 #include "tools/grape/requests/session.h"
 #include "tools/grape/support/interrupts.h"
@@ -32,7 +30,7 @@ std::string accepting_less(const std::string& address) {
 }
 
 std::string chosen_moment(const syntax::Arguments& arguments) {
-    std::string address = arguments.text("ARCHIVE");
+    std::string address = arguments.text("SOURCE");
     for (const char* const name : {"at", "commit"}) {
         if (arguments.has(name)) address = with_parameter(address, name, arguments.text(name));
     }
@@ -55,19 +53,24 @@ void must_succeed(const Status& status) {
     if (!status) throw requests::failure_of(status.error());
 }
 
-void copy_to_new(const syntax::Arguments& arguments, const Database& source, bool shows_progress) {
+// Returns the number of points.
+uint64_t copy_to_new(const syntax::Arguments& arguments, const Database& source,
+                     bool shows_progress) {
     refuse_unless(!arguments.has("as"), "--as: needs a DATABASE that exists");
     const support::Interrupts interrupts;  // Ctrl-C deletes the incomplete copy
     std::optional<support::Progress> progress;
+    uint64_t points = 0;
     BackupOptions options;
     options.collection = arguments.text("collection");
     options.progress = [&](uint64_t done, uint64_t total) {
         if (!progress) progress.emplace("restore", total, shows_progress);
         if (total != 0)
             progress->update(done, static_cast<double>(done) / static_cast<double>(total));
+        points = total;
         return !support::interrupted();
     };
     must_succeed(source.backup(arguments.text("DATABASE"), options));
+    return points;
 }
 
 // The archive keeps its old moments. It gets the whole new state with the next opening at the
@@ -76,7 +79,7 @@ void take_over(const syntax::Arguments& arguments) {
     OpenOptions options;
     options.key = requests::database_key();
     options.background = false;
-    options.archive = with_parameter(arguments.text("ARCHIVE"), "take_over", "true");
+    options.archive = with_parameter(arguments.text("SOURCE"), "take_over", "true");
     Database database = requests::must(Database::open(arguments.text("DATABASE"), options));
     must_succeed(database.flush());
     must_succeed(database.close());
@@ -104,7 +107,7 @@ support::Failure no_collection(const syntax::Arguments& arguments, const support
     const std::string name = arguments.text("collection");
     const auto has = [&](const std::string& time) {
         const std::string moment =
-            accepting_less(with_parameter(arguments.text("ARCHIVE"), "at", time));
+            accepting_less(with_parameter(arguments.text("SOURCE"), "at", time));
         if (!report["cluster"].boolean())
             return has_collection(requests::must(open_moment(moment)), name);
         const Buffer then =
@@ -124,67 +127,41 @@ support::Failure no_collection(const syntax::Arguments& arguments, const support
             GRAPE_E_NOT_FOUND};
 }
 
-void restore_as(const syntax::Arguments& arguments, requests::Session& session,
-                const support::Json& report, const std::string& moment, const std::string& to) {
-    const std::string from = arguments.text("collection");
-    if (!requests::is_url(arguments.text("DATABASE"))) {
-        return must_succeed(
-            session.database().restore_collection(moment, from, to, requests::database_key()));
+std::string restore_options(const syntax::Arguments& arguments) {
+    std::string json = support::cat("{\"replace\":", arguments.has("replace") ? "true" : "false",
+                                    ",\"missing\":", arguments.has("missing") ? "true" : "false",
+                                    requests::filter_member(arguments));
+    for (const auto& [option, member] :
+         {std::pair{"collection", "collection"}, {"as", "new_name"}}) {
+        if (arguments.has(option))
+            json += support::cat(",\"", member, "\":", support::quote(arguments.text(option)));
     }
-    // The server has another working directory.
-    const std::string location =
-        report["address"].text() + moment.substr(std::min(moment.find('?'), moment.size()));
-    const std::string escaped = input::collection_path(from);
-    session.rest("PUT",
-                 support::cat(input::collection_path(to), "/snapshots/recover?from_collection=",
-                              escaped.substr(escaped.rfind('/') + 1)),
-                 support::cat("{\"location\":", support::quote(location), "}"));
+    if (const auto key = requests::database_key()) json += ",\"key\":" + support::quote(*key);
+    return json + "}";
 }
 
-// The old state goes through a collection of its own, because only a server can merge its shards.
-uint64_t restore_missing(const syntax::Arguments& arguments, requests::Session& session,
-                         const support::Json& report, const std::string& moment,
-                         const std::string& to) {
-    const std::string filter = requests::filter_member(arguments);
-    const auto now = std::chrono::system_clock::now().time_since_epoch();
-    const std::string old = ".restore-" + std::to_string(now.count());
-    const std::string deletion = requests::request_text("delete_collection", old);
-    restore_as(arguments, session, report, moment, old);
-    const support::Interrupts interrupts;
-    uint64_t count = 0;
-    try {
-        count = copy_missing(session, old, to, filter);
-    } catch (const support::Failure&) {
-        static_cast<void>(session.database().request_json(deletion));
-        throw;
-    }
-    session.request(deletion);
-    return count;
-}
-
-// Returns the number of points with --missing.
-std::optional<uint64_t> copy_into(const syntax::Arguments& arguments, const support::Json& report,
-                                  const std::string& moment) {
-    refuse_unless(arguments.has("collection"),
-                  "DATABASE exists; name a new directory, or a collection with --collection");
+// Returns the number of points.
+uint64_t copy_into(const syntax::Arguments& arguments, const std::string& source) {
     refuse_unless(!arguments.has("take-over"), "--take-over: needs a new directory");
+    const std::string options = restore_options(arguments);
     requests::Session session(arguments, requests::Access::write);
-    const std::string to = arguments.text(arguments.has("as") ? "as" : "collection");
-    const bool exists = session.has_collection(to);
-    if (exists && !arguments.has("replace") && !arguments.has("missing")) {
-        throw support::Failure(support::Exit::exists,
-                               support::cat("collection '", to, "' exists; add --replace, ",
-                                            "--missing, or --as with another name"));
-    }
-    std::optional<uint64_t> count;
-    if (!arguments.has("missing")) {
-        restore_as(arguments, session, report, moment, to);
-    } else {
-        refuse_unless(exists, "--missing: the collection does not exist; restore it without this");
-        count = restore_missing(arguments, session, report, moment, to);
+    std::optional<support::Interrupts> interrupts(std::in_place);
+    grape_stop stop = GRAPE_STOP_INIT;
+    stop.poll = [](void*) -> int32_t { return support::interrupted() ? 1 : 0; };
+    grape_set_stop(&stop);
+    const Result<Buffer> report = session.database().restore(source, options);
+    grape_set_stop(nullptr);
+    interrupts.reset();
+    if (!report) {
+        Error error = report.error();
+        if (const size_t advice = error.message.find("; choose replace,");
+            advice != error.message.npos)
+            error.message.replace(advice, error.message.npos,
+                                  "; add --replace, --missing, or --as with another name");
+        throw requests::failure_of(error);
     }
     session.close();
-    return count;
+    return support::Json::of(report->view())["points"].number();
 }
 
 // `json` is an object without its closing brace, so that the number of points can be added.
@@ -255,7 +232,7 @@ support::Exit restore_cluster(const syntax::Arguments& arguments, const support:
     refuse_unless(report.find("collections").has_value(),
                   "the archive is encrypted; set GRAPE_KEY");
     // The newest moment, or one like -10m, must be the same for all collections.
-    const std::string& address = arguments.text("ARCHIVE");
+    const std::string& address = arguments.text("SOURCE");
     const bool has_time = address.contains("?at=") || address.contains("&at=");
     const std::string moment =
         accepting_less(has_time ? address : with_parameter(address, "at", report["at"].text()));
@@ -272,7 +249,7 @@ support::Exit restore_cluster(const syntax::Arguments& arguments, const support:
         warnings.push_back(support::quote_any(text));
     };
     for (const support::Json& each : report["warnings"].elements()) warn(each.text());
-    size_t wanted = 0, count = 1;
+    size_t wanted = 0;
     for (const support::Json& each : report["collections"].elements()) {
         if (arguments.has("collection") && !is_named(each, arguments.text("collection"))) continue;
         for (const support::Json& warning : each["warnings"].elements()) {
@@ -287,14 +264,43 @@ support::Exit restore_cluster(const syntax::Arguments& arguments, const support:
     }
     if (arguments.has("collection") && wanted == 0) throw no_collection(arguments, report);
     if (arguments.has("collection")) names = {arguments.text("collection")};
-    const auto missing = exists ? copy_into(arguments, report, moment) : std::nullopt;
-    if (!exists) count = merge_to_new(arguments, moment, names, warn);
+    std::optional<uint64_t> missing;
+    if (exists) missing = copy_into(arguments, moment);
+    if (!arguments.has("missing")) missing.reset();
+    const size_t count = exists ? names.size() : merge_to_new(arguments, moment, names, warn);
     report_result(out,
                   support::cat("{\"collections\":", std::to_string(count), ",\"warnings\":[",
                                support::join(warnings, ","), "]"),
                   std::to_string(count) + (count == 1 ? " collection" : " collections"), missing);
     return count >= wanted && (accepts_less || warnings.empty()) ? support::Exit::ok
                                                                  : support::Exit::damaged;
+}
+
+// Whether the source is a backup, a snapshot or an export, and so has only one state.
+bool is_copy(const std::string& source) {
+    base::system::Attributes found;
+    return is_database(source) || source.contains("?offset=") ||
+           (base::system::read_attributes(name_of(source), found) == 0 &&
+            found.kind == base::system::Attributes::Kind::file);
+}
+
+support::Exit restore_copy(const syntax::Arguments& arguments, bool exists, support::Output& out) {
+    for (const char* const name : {"at", "commit", "partial", "take-over"}) {
+        if (arguments.has(name))
+            throw arguments.wrong(support::cat("--", name, ": needs an archive"));
+    }
+    std::string source = arguments.text("SOURCE");
+    std::optional<ImportedExport> imported;
+    if (ImportedExport::suits(source)) {
+        imported.emplace(source, arguments.text("collection"), !exists);
+        source = imported->database();
+    }
+    const uint64_t points = exists ? copy_into(arguments, source)
+                                   : copy_to_new(arguments, requests::must(open_moment(source)),
+                                                 !out.json() && !arguments.has("quiet"));
+    out.line(out.json() ? support::cat("{\"points\":", points, "}")
+                        : "restored " + support::points_text(points));
+    return support::Exit::ok;
 }
 
 // Shards that the newest list lacks have only their number.
@@ -347,15 +353,16 @@ support::Exit run_archive(const syntax::Arguments& arguments, support::Output& o
 }
 
 support::Exit run_restore(const syntax::Arguments& arguments, support::Output& out) {
-    // Fails unless the address is that of an archive, which opening would not.
-    const Buffer bytes = requests::must(
-        Database::describe_archive(chosen_moment(arguments), false, requests::database_key()));
     const std::string& target = arguments.text("DATABASE");
     const bool exists = requests::is_url(target) || is_database(target);
     refuse_unless(!arguments.has("missing") || (exists && !arguments.has("replace")),
                   "--missing: needs a DATABASE that exists, and excludes --replace");
     refuse_unless(arguments.has("missing") || (!arguments.has("where") && !arguments.has("filter")),
                   "--where and --filter need --missing");
+    if (is_copy(arguments.text("SOURCE"))) return restore_copy(arguments, exists, out);
+    // Fails unless the address is that of an archive, which opening would not.
+    const Buffer bytes = requests::must(
+        Database::describe_archive(chosen_moment(arguments), false, requests::database_key()));
     const support::Json report = support::Json::of(bytes.view());
     if (report["cluster"].boolean()) return restore_cluster(arguments, report, exists, out);
     refuse_unless(!arguments.has("take-over") || !arguments.has("collection"),
@@ -371,7 +378,8 @@ support::Exit run_restore(const syntax::Arguments& arguments, support::Output& o
         std::string moment = chosen_moment(arguments);
         if (!moment.contains("commit="))
             moment = with_parameter(moment, "commit", std::to_string(commit));
-        missing = copy_into(arguments, report, moment);
+        const uint64_t points = copy_into(arguments, moment);
+        if (arguments.has("missing")) missing = points;
     } else {
         copy_to_new(arguments, source, !out.json() && !arguments.has("quiet"));
         if (arguments.has("take-over")) take_over(arguments);

@@ -30,7 +30,7 @@ support::Exit run_serve(const syntax::Arguments& arguments, support::Output&) {
         "package grape-server, or install its libraries and then run pip install --force-reinstall "
         "--no-deps --no-cache-dir on Grape's sources; on Debian: apt-get install pkg-config "
         "protobuf-compiler libprotobuf-dev libuv1-dev libssl-dev libnghttp2-dev libboost-dev "
-        "libyaml-cpp-dev libarchive-dev zlib1g-dev libzstd-dev "
+        "libyaml-cpp-dev zlib1g-dev libzstd-dev "
         "(on Debian 12, libboost1.81-dev instead of libboost-dev)");
 }
 

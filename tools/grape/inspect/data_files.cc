@@ -24,6 +24,8 @@ Status read_blob(storage::blobs::BlobName name, const std::string& path, FileRep
     storage::blobs::BlobPage header;
     GRAPE_TRY(file.read_at(0, header));
     name.key_id = storage::blobs::blob_key_id(header);
+    // The file of a copied collection is a link, and has the number of its original.
+    if (name.key_id == 0) name.file_number = storage::blobs::blob_file_number(header);
     if (Status status = check_blob_header(name, header); !status.ok()) {
         return status.with_context(path);
     }

@@ -23,7 +23,7 @@ Durability durability_of(const std::string& name) {
 // A server has its own setting.
 std::string archive_for(const syntax::Arguments& arguments, Access access) {
     const bool writes = access != Access::read && !arguments.has("read-only");
-    if (!writes || is_url(arguments.text("DATABASE"))) return "";
+    if (!writes || arguments.has("no-archive") || is_url(arguments.text("DATABASE"))) return "";
     return base::system::command::variable("GRAPE_ARCHIVE").value_or("");
 }
 

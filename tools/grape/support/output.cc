@@ -107,6 +107,7 @@ void Output::timed_points(std::string_view done, unsigned long long points, doub
 }
 
 void Output::finish() {
+    if (discards_) waiting_.clear();
     if (const int error = base::system::command::write_all(handle_of(Stream::output), waiting_))
         throw system_failure("cannot write to", "stdout", error);
     waiting_.clear();

@@ -19,6 +19,12 @@ struct MarkedText {
 class Output {
   public:
     explicit Output(bool json);
+    // For a command that runs as a step of another one.
+    static Output discarding() {
+        Output out(true);
+        out.discards_ = true;
+        return out;
+    }
 
     // Whether the option --json is given.
     bool json() const { return json_; }
@@ -48,7 +54,7 @@ class Output {
     void finish();
 
   private:
-    bool json_;
+    bool json_, discards_ = false;
     size_t columns_;
     std::string waiting_;
 };

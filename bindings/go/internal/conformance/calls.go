@@ -104,7 +104,7 @@ func init() {
 		"resume_background":   whole((*grape.Database).ResumeBackground),
 
 		"upsert_points": upsert, "scroll_points": scroll, "find_pairs": findPairs,
-		"open": open, "backup": backup, "begin_transaction": begin,
+		"open": open, "backup": backup, "restore": restore, "begin_transaction": begin,
 		"close": func(c *calls, _ step) (any, error) { return true, c.db().Close() },
 		"get_point": func(c *calls, s step) (any, error) {
 			found, err := c.collection(s).Get(c.ctx, makeID(s.arguments["id"]))
@@ -138,6 +138,9 @@ func init() {
 		},
 		"rename_collection": func(c *calls, s step) (any, error) {
 			return true, c.db().RenameCollection(c.ctx, c.collection(s).Name(), request[grape.RenameCollection](s))
+		},
+		"copy_collection": func(c *calls, s step) (any, error) {
+			return true, c.db().CopyCollection(c.ctx, c.collection(s).Name(), request[grape.CopyCollection](s))
 		},
 		"delete_collection": func(c *calls, s step) (any, error) {
 			return c.db().DeleteCollection(c.ctx, c.collection(s).Name(), writeOptions(s))
@@ -206,6 +209,20 @@ func backup(c *calls, s step) (any, error) {
 	options := grape.BackupOptions{Progress: func(done, total uint64) {}}
 	options.Collection, _ = s.arguments["collection"].(string)
 	return true, c.db().Backup(c.ctx, filepath.Join(c.folder, s.arguments["path"].(string)), options)
+}
+
+func restore(c *calls, s step) (any, error) {
+	var options grape.RestoreOptions
+	options.Collection, _ = s.arguments["collection"].(string)
+	options.NewName, _ = s.arguments["new_name"].(string)
+	options.Replace, _ = s.arguments["replace"].(bool)
+	options.Missing, _ = s.arguments["missing"].(bool)
+	options.Filter, _ = s.arguments["filter"].(map[string]any)
+	if key, ok := s.arguments["key"].(string); ok {
+		options.Key = grape.NewKey(key)
+	}
+	restored, err := c.db().Restore(c.ctx, filepath.Join(c.folder, s.arguments["path"].(string)), options)
+	return map[string]any{"collections": restored.Collections, "points": restored.Points}, err
 }
 
 func begin(c *calls, s step) (any, error) {

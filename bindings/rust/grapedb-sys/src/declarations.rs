@@ -69,6 +69,7 @@ pub const GRAPE_F16: u32 = 2;
 pub const GRAPE_U8: u32 = 3;
 pub const GRAPE_U64: u32 = 4;
 pub const GRAPE_I8: u32 = 7;
+pub const GRAPE_BACKUP_ONE_FILE: i32 = 1;
 pub const GRAPE_TEXT_DOCUMENT: i32 = 1;
 pub const GRAPE_TEXT_QUERY: i32 = 2;
 pub const GRAPE_HEALTHY: i32 = 1;
@@ -231,6 +232,7 @@ unsafe extern "C" {
     pub fn grape_poll_descriptor(db: *mut grape_db, descriptor: *mut i32, error: *mut grape_error) -> grape_status;
     pub fn grape_backup_options_init(options: *mut grape_backup_options, struct_size: u32);
     pub fn grape_backup(db: *mut grape_db, path: *const c_char, options: *const grape_backup_options, error: *mut grape_error) -> grape_status;
+    pub fn grape_restore(db: *mut grape_db, source: *const c_char, options_json: *const c_char, report: *mut grape_buffer, error: *mut grape_error) -> grape_status;
     pub fn grape_rest(db: *mut grape_db, method: *const c_char, path: *const c_char, query: *const c_char, body: *const c_void, body_bytes: usize, http_status: *mut i32, reply: *mut grape_buffer, error: *mut grape_error) -> grape_status;
     pub fn grape_vectors_allocate(vectors: *mut grape_vectors, dim: u32) -> *mut f32;
     pub fn grape_register_embedder(db: *mut grape_db, model: *const c_char, embed: grape_embed_fn, ctx: *mut c_void, ctx_free: grape_free_fn, error: *mut grape_error) -> grape_status;

@@ -21,9 +21,10 @@ use crate::message::Json;
 use crate::operations::{AliasOperation, Operation, RawRequest};
 use crate::options::Durability;
 use crate::requests::{
-    BatchUpdate, BeginTransaction, CreateAlias, CreateCollection, DeleteAlias, DeleteCollection,
+    BatchUpdate, BeginTransaction, CopyCollection, CreateAlias, CreateCollection, DeleteAlias, DeleteCollection,
     RenameAlias, RenameCollection, UpdateAliases,
 };
+use crate::restore::Restore;
 use crate::results::{Written, written};
 use crate::transaction::Transaction;
 
@@ -326,6 +327,15 @@ impl Database {
         self.collection(name).send("rename_collection", RenameCollection::new(new_name), |_, _| ())
     }
 
+    /// Makes an independent copy of a collection, which has its indexes and shares its files.
+    pub fn copy_collection(
+        &self,
+        name: impl Into<String>,
+        new_name: impl Into<String>,
+    ) -> Call<'_, CopyCollection, ()> {
+        self.collection(name).send("copy_collection", CopyCollection::new(new_name), |_, _| ())
+    }
+
     // --- aliases ---
 
     /// Returns the aliases of all collections with the names of the collections.
@@ -500,5 +510,11 @@ impl Database {
     /// Copies the database to a new directory. Other threads can read and write meanwhile.
     pub fn backup(&self, path: impl AsRef<Path>) -> Backup<'_> {
         Backup::new(self, path.as_ref())
+    }
+
+    /// Copies the collections of a backup, a snapshot file or an archive into this database. The source
+    /// is a path for [`Database::open`], such as `s3://backups/shop?at=-10m`.
+    pub fn restore(&self, source: impl AsRef<Path>) -> Restore<'_> {
+        Restore::new(self, source.as_ref())
     }
 }

@@ -54,6 +54,7 @@ mod query;
 mod reply;
 #[rustfmt::skip]
 mod requests;
+mod restore;
 mod results;
 mod scroll;
 mod search;
@@ -80,6 +81,7 @@ pub use pairs::{PairIter, PairPage};
 pub use payload::Payload;
 pub use query::{Fusion, Queries, Query, Recommend, Strategy};
 pub use requests::*;
+pub use restore::{Restore, Restored};
 pub use results::{
     Bucket, Changes, Commit, FacetValue, Group, Hit, Numbers, OrderedPoint, Page, Pair, Point,
     Written,

@@ -150,7 +150,7 @@ macro_rules! encode_with_serde {
         })*
     };
 }
-encode_with_serde!(bool, u64, f32, f64, str, String);
+encode_with_serde!(bool, u64, f32, f64, str, String, serde_json::Value);
 
 /// Implements `From` for types that become a variant of an enum.
 macro_rules! from_variants {

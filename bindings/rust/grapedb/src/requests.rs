@@ -2411,3 +2411,39 @@ impl<T> Call<'_, FindPairs, T> {
         self
     }
 }
+
+/// Makes an independent copy of a collection, with its settings and indexes.
+#[derive(Clone, Debug)]
+pub struct CopyCollection {
+    pub(crate) new_name: String,
+    pub(crate) replace: Option<bool>,
+}
+
+impl Members for CopyCollection {
+    fn members(&self, out: &mut Message) {
+        out.member("new_name", &self.new_name);
+        out.member("replace", &self.replace);
+    }
+}
+
+detach!(CopyCollection);
+
+impl CopyCollection {
+    pub(crate) fn new(new_name: impl Into<String>) -> Self {
+        Self {
+            new_name: new_name.into(),
+            replace: None,
+        }
+    }
+}
+
+impl<T> Call<'_, CopyCollection, T> {
+    /// If a collection has the new name, delete it and take over its aliases, in the same commit.
+    /// Default: `false`.
+    pub fn replace(mut self, value: bool) -> Self {
+        self.request.replace = Some(value);
+        self
+    }
+}
+
+impl Writes for CopyCollection {}

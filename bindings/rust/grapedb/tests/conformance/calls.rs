@@ -210,6 +210,23 @@ impl Calls {
                 call!(Backup::run(backup))?;
                 Value::Null
             }
+            "restore" => {
+                let path = self.folder.join(text(&arguments["path"])?);
+                let mut restore = call!(Database::restore(db, path));
+                for (name, value) in arguments.as_object().into_iter().flatten() {
+                    restore = match name.as_str() {
+                        "collection" => call!(Restore::collection(restore, text(value)?)),
+                        "new_name" => call!(Restore::new_name(restore, text(value)?)),
+                        "replace" => call!(Restore::replace(restore, boolean(value)?)),
+                        "missing" => call!(Restore::missing(restore, boolean(value)?)),
+                        "filter" => call!(Restore::filter(restore, filter(value)?)),
+                        "key" => call!(Restore::key(restore, text(value)?)),
+                        _ => restore,
+                    };
+                }
+                let restored = call!(Restore::run(restore))?;
+                json!({"collections": restored.collections, "points": restored.points})
+            }
             "request" => run!(self, call!(Database::request(db, arguments))),
             "database_info" => run!(self, call!(Database::info(db))),
             "verify" => run!(self, call!(Database::verify(db))),
@@ -246,6 +263,13 @@ impl Calls {
                 let name = text(&arguments["collection_name"])?;
                 let call =
                     call!(Database::rename_collection(db, name, text(&arguments["new_name"])?));
+                write!(self, step, set_options!(call, arguments, replace: boolean));
+                json!(true)
+            }
+            "copy_collection" => {
+                let name = text(&arguments["collection_name"])?;
+                let call =
+                    call!(Database::copy_collection(db, name, text(&arguments["new_name"])?));
                 write!(self, step, set_options!(call, arguments, replace: boolean));
                 json!(true)
             }

@@ -74,6 +74,16 @@ public final class AsyncDatabase {
         return session.sendAsync(Message.with(new Options.RenameCollection(), options).collectionName(name), Replies::nothing);
     }
 
+    /** Makes an independent copy of a collection, which has its indexes and shares its files. */
+    public CompletableFuture<Void> copyCollection(String name, String newName) {
+        return copyCollection(name, o -> o.newName(newName));
+    }
+
+    /** Makes an independent copy of a collection, which has its indexes and shares its files. */
+    public CompletableFuture<Void> copyCollection(String name, Consumer<Options.CopyCollection> options) {
+        return session.sendAsync(Message.with(new Options.CopyCollection(), options).collectionName(name), Replies::nothing);
+    }
+
     // --- aliases ---
 
     /** Returns the collection of each alias. */

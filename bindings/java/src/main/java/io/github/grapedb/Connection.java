@@ -1,6 +1,7 @@
 package io.github.grapedb;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -71,6 +72,14 @@ final class Connection {
         Native.backup(db, Native.argument(path), Native.optionalArgument(collection), Native.optionalArgument(key),
                 progress);
         keepOpenUntilHere();
+    }
+
+    Restored restore(String source, RestoreOptions options) {
+        byte[] bytes = Native.restore(db, Native.argument(source), new Json().write(options).bytes());
+        keepOpenUntilHere();
+        Map<String, Object> report = Replies.map(Json.parse(new String(bytes, StandardCharsets.UTF_8)));
+        return new Restored(((List<?>) report.get("collections")).stream().map(String.class::cast).toList(),
+                ((Number) report.get("points")).longValue());
     }
 
     Void releaseMemory() {

@@ -87,6 +87,16 @@ public final class Database implements AutoCloseable {
         session.send(Message.with(new Options.RenameCollection(), options).collectionName(name), Replies::nothing);
     }
 
+    /** Makes an independent copy of a collection, which has its indexes and shares its files. */
+    public void copyCollection(String name, String newName) {
+        copyCollection(name, o -> o.newName(newName));
+    }
+
+    /** Makes an independent copy of a collection, which has its indexes and shares its files. */
+    public void copyCollection(String name, Consumer<Options.CopyCollection> options) {
+        session.send(Message.with(new Options.CopyCollection(), options).collectionName(name), Replies::nothing);
+    }
+
     // --- aliases ---
 
     /** Returns the collection of each alias. */
@@ -268,6 +278,18 @@ public final class Database implements AutoCloseable {
      *  @param key  see {@link OpenOptions#key}; null: the key of the database, if it has one */
     public void backup(String path, String collection, String key, Progress progress) {
         session.connection().backup(path, collection, key, progress);
+    }
+
+    /** Copies all collections of a backup, a snapshot file or an archive into this database. */
+    public Restored restore(String source) {
+        return restore(source, o -> {});
+    }
+
+    /** Copies collections of a backup, a snapshot file or an archive into this database.
+     *
+     *  @param source  a path as for {@code open()}, such as {@code "s3://backups/shop?at=-10m"} */
+    public Restored restore(String source, Consumer<RestoreOptions> options) {
+        return session.connection().restore(source, Message.with(new RestoreOptions(), options));
     }
 
     /** Answers a request of Qdrant's REST API, without a server. docs/rest.md describes the routes.

@@ -39,6 +39,9 @@ final class Native {
 
     static native void backup(long db, byte[] path, byte[] collection, byte[] key, Progress progress);
 
+    /** Takes and returns JSON. */
+    static native byte[] restore(long db, byte[] source, byte[] options);
+
     /** Returns JSON. */
     static native byte[] health(long db);
 

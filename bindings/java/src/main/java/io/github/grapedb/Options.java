@@ -2362,4 +2362,43 @@ public final class Options {
             return this;
         }
     }
+
+    /** Makes an independent copy of a collection, with its settings and indexes. */
+    public static final class CopyCollection extends Message {
+        public CopyCollection() {
+            super("copy_collection");
+        }
+
+        /** The name of the collection, or an alias. */
+        public CopyCollection collectionName(String value) {
+            set("collection_name", value);
+            return this;
+        }
+
+        /** The name of the copy; must not be the name of an alias. */
+        public CopyCollection newName(String value) {
+            set("new_name", value);
+            return this;
+        }
+
+        /** If a collection has the new name, delete it and take over its aliases, in the same
+         *  commit. Default: {@code false}. */
+        public CopyCollection replace(boolean value) {
+            set("replace", value);
+            return this;
+        }
+
+        /** When the write is on disk. Default: as set when the database was opened. */
+        public CopyCollection durability(Durability durability) {
+            setOption("durability", durability);
+            return this;
+        }
+
+        /** Makes it safe to repeat the write: if an earlier one had the same key, this one
+         *  changes nothing. */
+        public CopyCollection idempotencyKey(String key) {
+            setOption("idempotency_key", key);
+            return this;
+        }
+    }
 }

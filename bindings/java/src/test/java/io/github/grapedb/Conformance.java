@@ -116,6 +116,12 @@ final class Conformance {
                 Progress progress = (done, total) -> {};
                 return call(databases.get(databases.size() - 1), "backup",
                         folder.resolve((String) arguments.get("path")).toString(), arguments.get("collection"), progress);
+            case "restore":
+                String source = folder.resolve((String) arguments.remove("path")).toString();
+                Database target = databases.get(databases.size() - 1);
+                Restored restored = (Restored) (arguments.isEmpty() ? call(target, "restore", source)
+                        : call(target, "restore", source, Arguments.options(arguments)));
+                return Map.of("collections", restored.collections(), "points", restored.points());
             case "begin_transaction":
                 return transactions.put((String) step.get("transaction"),
                         call(database(), "transaction", Arguments.options(arguments)));
@@ -125,7 +131,7 @@ final class Conformance {
                 return call(call(owner, "collection", collection), "info");
             case "optimize":
                 return call(collection == null ? owner : call(owner, "collection", collection), "optimize");
-            case "create_collection", "delete_collection", "rename_collection":
+            case "create_collection", "delete_collection", "rename_collection", "copy_collection":
                 arguments.remove("collection_name");
                 return call(owner, Arguments.camel(name), collection, Arguments.options(arguments));
             case "collection_exists":

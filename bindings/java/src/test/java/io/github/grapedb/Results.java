@@ -20,7 +20,7 @@ final class Results {
 
     static Object convert(String call, Object result) {
         return switch (call) {
-            case "create_collection", "update_collection", "rename_collection", "update_aliases",
+            case "create_collection", "update_collection", "rename_collection", "copy_collection", "update_aliases",
                  "create_field_index", "delete_field_index" -> true;
             case "get_collections" -> object("collections",
                     ((List<?>) result).stream().map(each -> object("name", each)).toList());
