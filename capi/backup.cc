@@ -106,7 +106,10 @@ Status RestoreCollection::run(shared::Runner& runner) const {
     engine::OpenOptions from;
     from.path = base::Path(source).read_only();
     if (key != nullptr) from.key = key;
-    return runner.restore_collection(from, collection, new_name != nullptr ? new_name : collection);
+    return runner.restore_collection(
+        from, {.from = collection,
+               .to = new_name != nullptr ? new_name : collection,
+               .if_exists = replaces ? engine::IfExists::replace : engine::IfExists::fail});
 }
 
 Status RestoreCollection::check() const {

@@ -125,6 +125,7 @@ struct RestoreCollection {
     const char* key = nullptr;
     const char* collection = nullptr;
     const char* new_name = nullptr;
+    bool replaces = true;
 
     static std::string_view title() { return "restore_collection"; }
     base::Status check() const;
@@ -136,6 +137,7 @@ struct RestoreCollection {
         wire.text(key);
         wire.text(collection);
         wire.text(new_name);
+        wire.number(replaces);
     }
 };
 

@@ -31,10 +31,11 @@ std::string_view CallRest::title() const {
     return writes ? remote::kRestWrite : remote::kRest;
 }
 
-// A second restore would discard the writes since the first.
+// A second restore or copy would discard the writes since the first.
 bool CallRest::can_repeat() const {
     const std::optional<rest::Match> match = rest::find_route(method, path);
-    return !match || match->route->operation != "recover_from_snapshot";
+    return !match || (match->route->operation != "recover_from_snapshot" &&
+                      match->route->operation != "copy_collection");
 }
 
 Status CallRest::check() const {

@@ -114,12 +114,12 @@ Result<uint64_t> Restore::carry_out(const Step& step) const {
     if (wish_.missing && step.exists)
         return restore_missing(call_, step.from, step.to, wish_.filter);
     if (call_.session().link() != nullptr) {
-        GRAPE_TRY(
-            restore_on_server(call_, {source_, wish_.key.value_or(""), step.from.name, step.to}));
+        GRAPE_TRY(restore_on_server(
+            call_, {source_, wish_.key.value_or(""), step.from.name, step.to, wish_.replace}));
     } else {
-        OperationOf<RestoreCollection> operation(source_.place().c_str(),
-                                                 wish_.key ? wish_.key->c_str() : nullptr,
-                                                 step.from.name.c_str(), step.to.c_str());
+        OperationOf<RestoreCollection> operation(
+            source_.place().c_str(), wish_.key ? wish_.key->c_str() : nullptr,
+            step.from.name.c_str(), step.to.c_str(), wish_.replace);
         shared::Stopper stopper(call_.session());
         GRAPE_TRY(call_.session().run(operation, stopper));
     }

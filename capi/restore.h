@@ -29,6 +29,7 @@ struct ServerRestore {
     const engine::RestoreSource& source;
     std::string key;  // of the source
     std::string from, to;
+    bool replaces = false;
 };
 // Creates or replaces a collection of a server or a cluster, atomically.
 base::Status restore_on_server(const Call& call, const ServerRestore& restore);

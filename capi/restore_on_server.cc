@@ -27,6 +27,11 @@ Result<bool> writes_archive(shared::Session& server, const std::string& address)
     return archive != nullptr && archive->find("address")->as_string() == address;
 }
 
+std::string query_of(const ServerRestore& restore) {
+    return base::cat("from_collection=", escape_for_url(restore.from),
+                     restore.replaces ? "" : "&replace=false");
+}
+
 Status recover_from_archive(const Call& call, const ServerRestore& restore) {
     // The server has another working directory.
     const std::string& place = restore.source.place();
@@ -39,7 +44,7 @@ Status recover_from_archive(const Call& call, const ServerRestore& restore) {
         .value(std::string_view(location))
         .end_object();
     return send_rest(call, "PUT", collection_path(restore.to) + "/snapshots/recover",
-                     "from_collection=" + escape_for_url(restore.from), body)
+                     query_of(restore), body)
         .status();
 }
 
@@ -94,11 +99,12 @@ Status upload_snapshot(shared::Session& server, const ServerRestore& restore) {
         return base::errno_status(failure, "map", form.text());
     const auto unmap = [size](uint8_t* mapped) { base::system::unmap_file(mapped, size); };
     const std::unique_ptr<uint8_t, decltype(unmap)> mapping(data, unmap);
-    GRAPE_ASSIGN(const shared::Link::Answer answer,
-                 server.link()->upload({collection_path(restore.to) + "/snapshots/upload",
-                                        "multipart/form-data; boundary=" + boundary,
-                                        base::as_text(base::Bytes(data, size))},
-                                       stop));
+    GRAPE_ASSIGN(
+        const shared::Link::Answer answer,
+        server.link()->upload(
+            {collection_path(restore.to) + "/snapshots/upload?" + query_of(restore),
+             "multipart/form-data; boundary=" + boundary, base::as_text(base::Bytes(data, size))},
+            stop));
     return result_of_rest(answer.http_status, answer.body).status();
 }
 

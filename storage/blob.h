@@ -36,6 +36,10 @@ struct BlobIdentity {
     uint64_t file_number = 0;
     uint64_t size_bytes = 0;     // size of the whole file
     uint64_t root_checksum = 0;  // covers header, index and footer, and so the whole file
+    uint64_t linked_number = 0;  // not 0 for a link to the file that was written with this number
+
+    // The number in the header and the checksums of the file.
+    uint64_t written_number() const { return linked_number != 0 ? linked_number : file_number; }
 };
 
 // Some bytes of a blob. It either borrows them from the Blob (pinned, cached), which must then

@@ -211,11 +211,11 @@ Result<CollectionRecord> decode_collection(std::string_view bytes) {
 std::string encode(const SegmentRecord& in) {
     flatbuffers::FlatBufferBuilder builder;
     const auto recall = in.recall.empty() ? 0 : bytes_vector(builder, in.recall);
-    return finish(builder, record::CreateSegmentRecord(builder, in.blob.file_number,
-                                                       in.blob.size_bytes, in.blob.root_checksum,
-                                                       in.offset, in.length, in.segment_id,
-                                                       in.count, in.checkpoint, in.after_version,
-                                                       recall, static_cast<uint8_t>(in.role)));
+    return finish(
+        builder, record::CreateSegmentRecord(
+                     builder, in.blob.file_number, in.blob.size_bytes, in.blob.root_checksum,
+                     in.offset, in.length, in.segment_id, in.count, in.checkpoint, in.after_version,
+                     recall, static_cast<uint8_t>(in.role), in.blob.linked_number));
 }
 
 Result<SegmentRecord> decode_segment(std::string_view bytes) {
@@ -223,7 +223,7 @@ Result<SegmentRecord> decode_segment(std::string_view bytes) {
     const auto* in = root<record::SegmentRecord>(aligned);
     if (in == nullptr) return malformed("segment");
     SegmentRecord out;
-    out.blob = {in->file_number(), in->file_bytes(), in->root_checksum()};
+    out.blob = {in->file_number(), in->file_bytes(), in->root_checksum(), in->linked_number()};
     out.offset = in->offset();
     out.length = in->length();
     out.segment_id = in->segment_id();

@@ -40,11 +40,11 @@ class LocalRunner final : public Runner {
         if (with_progress) options.progress = progress_;
         return database_.back_up(options);
     }
-    base::Status restore_collection(const engine::OpenOptions& source, const std::string& from,
-                                    const std::string& to) override {
-        GRAPE_TRY(request::check_new_collection_name(to, "new_name"));
-        return database_.restore_collection(source,
-                                            {from, to, [this] { return check_interrupt(); }});
+    base::Status restore_collection(const engine::OpenOptions& source,
+                                    engine::RestoreOptions options) override {
+        GRAPE_TRY(request::check_new_collection_name(options.to, "new_name"));
+        options.check = [this] { return check_interrupt(); };
+        return database_.restore_collection(source, options);
     }
 
   private:

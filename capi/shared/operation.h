@@ -47,8 +47,7 @@ class Runner {
     virtual base::Status back_up(engine::backup::BackupOptions options, bool with_progress) = 0;
     // A server's clients must not make it open files or addresses.
     virtual base::Status restore_collection(const engine::OpenOptions& /*source*/,
-                                            const std::string& /*from*/,
-                                            const std::string& /*to*/) {
+                                            engine::RestoreOptions) {
         return base::Status::make_unsupported("a server restores collections only from snapshots");
     }
 

@@ -150,8 +150,10 @@ base::Status Database::restore_collection(const OpenOptions& source,
                                           const RestoreOptions& options) {
     GRAPE_ASSIGN(const RestoreSource opened, RestoreSource::open(source, options.check));
     GRAPE_ASSIGN(const SourceCollection found, opened.find(options.from));
-    return restore_collection(*found.database,
-                              {found.name, options.to, options.check, found.shards});
+    RestoreOptions own = options;
+    own.from = found.name;
+    own.shards = found.shards;
+    return restore_collection(*found.database, own);
 }
 
 request::Bm25Texts Database::bm25_texts(std::string_view collection,

@@ -69,6 +69,8 @@ struct OpenOptions {
 class Database;
 using OpenShard = std::function<base::Result<std::unique_ptr<Database>>()>;
 
+enum class IfExists : uint8_t { replace, fail };
+
 struct RestoreOptions {
     // Names of collections. If they are equal, the aliases whose names are free are restored too.
     std::string from, to;
@@ -76,6 +78,7 @@ struct RestoreOptions {
     std::function<base::Status()> check = [] { return base::Status(); };
     // These open further sources, whose points are added.
     std::vector<OpenShard> shards = {};
+    IfExists if_exists = IfExists::replace;  // the collection `to`, at the end of the copy
 };
 
 // Whether the request only reads data: execute() can then end it early.

@@ -290,12 +290,12 @@ void DatabaseImpl::destroy_deleted_keys(storage::Sync sync) {
     const Status destroyed = base::catch_nomem([&]() -> Status {
         // In this order, a copy that begins or ends meanwhile is not taken for deleted.
         const uint32_t end = services_.snapshots.current()->state().next_collection;
-        const std::vector<uint32_t> copies = services_.unfinished_copies.all();
+        const uint32_t copy = unfinished_copy_;
         const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
         if (sync == storage::Sync::yes) GRAPE_TRY(services_.store->sync());
         return services_.keys->destroy([&](uint32_t number) {
             return number < end && snapshot->state().collections.find(number) == nullptr &&
-                   std::ranges::count(copies, number) == 0;
+                   number != copy;
         });
     });
     if (destroyed.ok()) return;

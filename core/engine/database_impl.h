@@ -191,6 +191,10 @@ class DatabaseImpl {
     std::unique_ptr<transaction::TransactionTable> transactions_;
     strict::RateLimits rate_limits_;
 
+    // A copy links files with deleted data, so it must not run during `erase_deleted`.
+    maintenance::WorkLock copy_lock_;
+    // The number of the collection that a copy fills, which is in no snapshot yet.
+    std::atomic<uint32_t> unfinished_copy_{UINT32_MAX};
     std::atomic<bool> is_restoring_{false}, is_observed_{true};
     base::Mutex kept_mutex_;
     std::vector<std::shared_ptr<const snapshot::Snapshot>> kept_ GRAPE_GUARDED_BY(kept_mutex_);

@@ -27,6 +27,8 @@ Status DatabaseImpl::fill_and_replace(DatabaseImpl& source, const RestoreOptions
     GRAPE_TRY(options.check());
     commit::Change change;
     change.apply = [&](commit::StagedCommit& staged) {
+        if (options.if_exists == IfExists::fail)
+            GRAPE_TRY(write::check_free(staged.state(), options.to, "new_name"));
         GRAPE_TRY(write::apply_replace(staged, options.to, staging));
         request::UpdateAliases missing;
         snapshot->state().names.for_each_alias(found->collection->number(), [&](const auto& each) {

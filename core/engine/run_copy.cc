@@ -56,6 +56,8 @@ Result<reply::WriteReply> DatabaseImpl::copy_collection(const request::Request& 
                                                         index::StopToken stop) {
     GRAPE_DCHECK(!options_.is_replica);
     if (services_.is_read_only()) return commit_queue_->health();
+    const maintenance::WorkTurn turn(copy_lock_, stop);
+    GRAPE_TRY(turn.status());
     const auto& copy = std::get<request::CopyCollection>(request.body);
     const std::shared_ptr<const snapshot::Snapshot> snapshot = services_.snapshots.current();
     const Result<const snapshot::CollectionState*> source = snapshot->find(copy.collection);
@@ -68,8 +70,7 @@ Result<reply::WriteReply> DatabaseImpl::copy_collection(const request::Request& 
     begin.is_commit = false;
     begin.adds_data = true;
     begin.apply = [&](commit::StagedCommit& staged) -> Status {
-        services_.unfinished_copies.remove(number);  // this may run twice
-        services_.unfinished_copies.add(number = staged.state().next_collection);
+        unfinished_copy_ = number = staged.state().next_collection;
         return write::apply_begin_copy(staged);
     };
     Status outcome = commit_queue_->run(begin);
@@ -83,7 +84,7 @@ Result<reply::WriteReply> DatabaseImpl::copy_collection(const request::Request& 
     }
     // If the outcome is unknown, so is whether the data is needed. The next opening finds out.
     if (outcome.code() == base::Code::unknown_outcome) return outcome;
-    services_.unfinished_copies.remove(number);
+    unfinished_copy_ = UINT32_MAX;
     if (has_begun && (!outcome.ok() || reply.repeated)) {
         commit::Garbage item;
         item.shard = {number, 0};
@@ -114,16 +115,20 @@ Result<reply::WriteReply> DatabaseImpl::fill_copy(const request::Request& reques
         return stops_reads_ ? Status::make_closed("the database is being closed")
                             : stop.check_now();
     };
-    GRAPE_TRY(backup::copy_shard({.from = services_,
-                                  .from_files = files,
-                                  .to = *services_for_copy(services_),
-                                  .to_files = files,
-                                  .commit = services_.snapshots.current()->commit(),
-                                  .on_points = check,
-                                  .keeps_deleted_data = true,
-                                  .as = collection},
-                                 source.collection, *shard));
-    if (links) GRAPE_TRY(base::sync_directory(files, nullptr));
+    const std::unique_ptr<snapshot::Services> target = services_for_copy(services_);
+    const Status filled = backup::copy_shard({.from = services_,
+                                              .from_files = files,
+                                              .to = *target,
+                                              .to_files = files,
+                                              .commit = services_.snapshots.current()->commit(),
+                                              .on_points = check,
+                                              .keeps_deleted_data = true,
+                                              .as = collection},
+                                             source.collection, *shard);
+    for (const uint64_t file : target->files->take_removed()) services_.files->note_removed(file);
+    for (const uint64_t file : target->files->take_refused()) services_.files->note_refused(file);
+    GRAPE_TRY(filled);
+    if (links && base::exists(files)) GRAPE_TRY(base::sync_directory(files, nullptr));
     GRAPE_ASSIGN(const auto copied, load_copy(services_, *collection, shard->version));
 
     commit::Change change;

@@ -126,6 +126,8 @@ Status DatabaseImpl::wait_for_readers(index::StopToken stop,
 }
 
 Status DatabaseImpl::erase_deleted(index::StopToken stop) {
+    const maintenance::WorkTurn turn(copy_lock_, stop);
+    GRAPE_TRY(turn.status());
     GRAPE_TRY(commit_queue_->health());
     GRAPE_TRY(check_archived(stop));
     GRAPE_TRY(check_all_intact(*services_.snapshots.current()));

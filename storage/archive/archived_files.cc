@@ -127,7 +127,13 @@ Status verify_file(const std::shared_ptr<Fetcher>& fetcher, const Object& object
                    uint64_t database_id, const crypto::Keyring* keys) {
     if (!object.is_blob()) return read_pieces(*fetcher, {&object, 1}).status();
     const std::shared_ptr<const blobs::FarFile> far = Fetcher::open(fetcher, object);
-    const blobs::BlobName name{database_id, object.file_number, static_cast<BlobKind>(object.kind)};
+    // Only the store knows whether the file was a link. The root checksum covers this number.
+    blobs::BlobPage header;
+    GRAPE_TRY(far->read_at(0, header));
+    const blobs::BlobName name{database_id, blobs::blob_file_number(header),
+                               static_cast<BlobKind>(object.kind), blobs::blob_key_id(header)};
+    // The copy of a collection sends its key last. Without it, only checksums can be verified.
+    if (keys != nullptr && keys->find(name.key_id) == nullptr) keys = nullptr;
     GRAPE_ASSIGN(const blobs::BlobFile file,
                  blobs::BlobFile::check(*far, name, object.identity(), keys));
     return file.read_all(*far);

@@ -111,7 +111,7 @@ class BlobFile {
                                          const BlobIdentity& identity, const crypto::Keyring* keys);
 
     const std::string& path() const { return path_; }
-    // Its number is that with which the file was written; a link may have another one.
+    // Has the written_number() of identity().
     const BlobName& name() const { return name_; }
     const BlobIdentity& identity() const { return identity_; }
     const BlobLayout& layout() const { return layout_; }

@@ -114,8 +114,6 @@ Result<BlobFile> BlobFile::check(AnyFile file, BlobName name, const BlobIdentity
     BlobPage header;
     GRAPE_TRY(file.read_at(0, header));
     if (keys != nullptr) name.key_id = blob_key_id(header);
-    // A copied collection links the files of its original. The root checksum shows a wrong file.
-    if (keys == nullptr) name.file_number = blob_file_number(header);
     blob.name_ = name;
     if (Status checked = check_blob_header(name, header); !checked.ok())
         return blob.damaged(checked);
@@ -134,10 +132,6 @@ Result<BlobFile> BlobFile::check(AnyFile file, BlobName name, const BlobIdentity
     if (!checksums.ok()) return blob.damaged(checksums.status());
     blob.index_ = std::move(checksums).value();
     if (blob_root_checksum(name, header, index, footer) != identity.root_checksum) {
-        if (name.file_number != identity.file_number) {
-            return Status::make_corrupt(file.path(), ": the header belongs to file number ",
-                                        name.file_number);
-        }
         return Status::make_corrupt(file.path(),
                                     ": not the file that the store refers to (different checksum)");
     }
@@ -260,7 +254,7 @@ Status BlobFile::read_all(AnyFile file) const {
 
 Result<OpenedBlobFile> open_blob_file(const BlobDirectory& directory, const BlobIdentity& identity,
                                       BlobKind kind) {
-    const BlobName name{directory.options.database_id, identity.file_number, kind};
+    const BlobName name{directory.options.database_id, identity.written_number(), kind};
     const base::Path path = directory.path_of(identity.file_number, kind);
     std::shared_ptr<const FarFile> far = directory.find_far(identity.file_number);
     Result<base::File> file =

@@ -171,10 +171,11 @@ Result<std::shared_ptr<Blob>> open_damaged_blob(std::shared_ptr<BlobDirectory> d
                                                 const BlobIdentity& identity, BlobKind kind,
                                                 uint32_t collection) {
     const DiskBlobOptions& options = directory->options;
-    GRAPE_ASSIGN(BlobFile file,
-                 BlobFile::assume(directory->path_of(identity.file_number, kind).text(),
-                                  {options.database_id, identity.file_number, kind, collection},
-                                  identity, options.keys.get()));
+    GRAPE_ASSIGN(
+        BlobFile file,
+        BlobFile::assume(directory->path_of(identity.file_number, kind).text(),
+                         {options.database_id, identity.written_number(), kind, collection},
+                         identity, options.keys.get()));
     return open_cold_blob(std::move(directory), std::move(file));
 }
 

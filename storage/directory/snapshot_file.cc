@@ -41,15 +41,16 @@ struct TarHeader {
 
     std::array<uint8_t, kTarBlockBytes> bytes{};
 
-    static TarHeader of_file(std::string_view path, uint64_t size_bytes) {
+    // The path of a folder ends with a slash.
+    static TarHeader of(std::string_view path, uint64_t size_bytes) {
         TarHeader out;
         out.set_text(name, path);
-        out.set_number(mode, 0600);
+        out.set_number(mode, path.ends_with('/') ? 0700 : 0600);
         out.set_number(user, 0);
         out.set_number(group, 0);
         out.set_number(size, size_bytes);
         out.set_number(time, base::Clock::system().wall_ms() / 1000);
-        out.set_text(type, "0");
+        out.set_text(type, path.ends_with('/') ? "5" : "0");
         out.set_text(magic, std::string_view("ustar\00000", magic.size));
         out.set_number(checksum, out.sum());
         return out;
@@ -171,7 +172,7 @@ Status pack_file(const base::Path& directory, const std::string& name, const Byt
     GRAPE_ASSIGN(const base::File file,
                  base::File::open(directory / name, base::File::Mode::read, nullptr));
     GRAPE_ASSIGN(const uint64_t size, file.size());
-    GRAPE_TRY(sink(base::as_text(TarHeader::of_file(name, size).bytes)));
+    GRAPE_TRY(sink(base::as_text(TarHeader::of(name, size).bytes)));
     GRAPE_TRY(read_parts(file, sink));
     return sink(std::string(static_cast<size_t>(whole_blocks(size) - size), '\0'));
 }
@@ -213,6 +214,7 @@ Status pack_directory(const base::Path& directory, const ByteSink& sink) {
     GRAPE_TRY(pack_file(directory, "GRAPE", sink));
     if (base::exists(directory / "KEYS")) GRAPE_TRY(pack_file(directory, "KEYS", sink));
     for (const std::string_view folder : kTarFolders) {
+        GRAPE_TRY(sink(base::as_text(TarHeader::of(folder, 0).bytes)));
         GRAPE_ASSIGN(auto names, base::list_directory(directory / folder, nullptr));
         std::ranges::sort(names);
         for (const std::string& name : names)

@@ -21,7 +21,7 @@ def test_a_wrong_deletion_is_undone_while_the_program_runs():
         db.collection("c").delete(list(range(40)))
         add(db, 5, 5, name="other")
         restore = ("restore", "archive", "db", "--commit", commit)
-        assert "name a new directory" in grape(*restore, code=2)
+        assert "add --replace" in grape(*restore, code=5)
         assert "add --replace" in grape(*restore, "--collection", "c", code=5)
         assert "the archive has no collection 'missing'" in grape(*restore, "--collection", "missing", code=3)
         grape(*restore, "--collection", "c", "--as", "before")
@@ -48,7 +48,7 @@ def test_a_database_or_a_collection_is_restored_at_a_time():
             assert db.collections() == names and content(db) == state
     assert "with its zone" in grape("restore", "archive", "new", "--at", "2027-01-31 14:30", code=4)
     assert "the oldest moment" in grape("restore", "archive", "new", "--at=-10m", code=3)
-    assert "there is no archive" in grape("restore", "db", "new", code=3)
+    assert "there is no archive" in grape("restore", "nothing", "new", code=3)
     assert not os.path.exists("new")
 
 
@@ -115,8 +115,9 @@ def test_missing_points_return_and_later_writes_stay():
         assert all((points.get(each.id, vectors=True).vector == each.vector).all() for each in before if each.id != 7)
         assert json.loads(grape(*restore, "--missing", "--json"))["points"] == 100 and points.count() == 302
         grape(*restore, "--missing", "--filter", '{"must": 5}', code=4)
-        for wrong in (["--missing", "--replace"], ["--where", "n = 1"], ["--missing", "--as", "other"]):
+        for wrong in (["--missing", "--replace"], ["--where", "n = 1"]):
             grape(*restore, *wrong, code=2)
+        assert "no collection 'other' to add" in grape(*restore, "--missing", "--as", "other", code=3)
         assert db.collections() == ["c"]
 
 

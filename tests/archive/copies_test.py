@@ -96,10 +96,11 @@ def test_a_backup_without_deleted_data_shares_all_files():
         assert [path.suffix for path in files_in("copy/files") if path.stat().st_nlink == 1] == [".row"]
 
 
-@pytest.mark.parametrize("kind", ["plain", "encrypted", "memory", "archived"])
+@pytest.mark.parametrize("kind", ["plain", "memory", "archived", "encrypted and archived"])
 def test_branches_follow_a_model(kind):
     Path("key").write_bytes(os.urandom(32))
-    options = {"encrypted": {"key": "file:key"}, "archived": {"archive": "archive"}}.get(kind, {})
+    options = {name: value for word, name, value in [("encrypted", "key", "file:key"), ("archived", "archive", "archive")]
+               if word in kind}
     pick, db = random.Random(kind), grapedb.open(":memory:" if kind == "memory" else "db", **options)
     db.create_collection("a", 128, "euclid").create_index("n", "integer")
     model = {"a": {}}
@@ -135,11 +136,11 @@ def test_branches_follow_a_model(kind):
     check(db)
     db.backup("backup")
     db.close()
-    for place in ["backup", "archive"] if kind == "archived" else ["backup"]:
+    for place in ["backup", "archive"] if "archived" in kind else ["backup"]:
         with grapedb.open(place, key=options.get("key")) as copy:
             check(copy)
-    if kind == "archived":
-        grape("archive", "verify", "archive")
+    if "archived" in kind:
+        grape("archive", "verify", "archive", **({"GRAPE_KEY": "file:key"} if "encrypted" in kind else {}))
 
 
 def test_a_branch_has_the_indexes_and_shares_the_files():
@@ -159,6 +160,26 @@ def test_a_branch_has_the_indexes_and_shares_the_files():
     grape("inspect", "db")
     grape("salvage", "db", "salvaged")
     assert grape("count", "salvaged", "branch").strip() == "12000"
+
+
+def test_a_branch_that_merges_a_payload_index_leaves_no_file_for_the_archive():
+    with grapedb.open("db", archive="archive?interval=1h", background=False) as db:
+        add(db, 0, 3000, dim=128).create_index("n", "integer")
+        db.flush()
+        add(db, 3000, 3000, dim=128)
+        db.copy_collection("c", "branch")
+        db.erase_deleted()
+        assert db.collection("branch").count("n >= 2990") == 3010
+
+
+def test_a_repeated_copy_leaves_an_encrypted_archive_sound():
+    Path("key").write_bytes(os.urandom(32))
+    with grapedb.open("db", key="file:key", archive="archive") as db:
+        add(db, 0, 3000, dim=128)
+        db.flush()
+        for _ in range(2):
+            db.copy_collection("c", "branch", replace=True, idempotency_key="once")
+    grape("archive", "verify", "archive", GRAPE_KEY="file:key")
 
 
 def test_a_rollback_keeps_aliases_and_ends_the_change_feed():

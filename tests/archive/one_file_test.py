@@ -37,7 +37,7 @@ def test_a_snapshot_opens_in_place_at_any_offset(expected, offset):
     with grapedb.open(f"app?offset={offset}") as db:
         info = db.collection("c").info()
         assert (answers(db), info["indexed_vectors_count"]) == expected
-        assert (info["mapped_bytes"] > 0) == (offset % 64 == 0)
+        assert (info["grape"]["mapped_bytes"] > 0) == (offset % 64 == 0)
         assert db.verify()["problems"] == []
         with pytest.raises(grapedb.ReadOnlyError):
             db.collection("c").delete(1)
@@ -65,6 +65,14 @@ def test_tar_unpacks_a_snapshot_and_packs_one(expected, form):
             assert answers(db) == expected[0]
 
 
+def test_a_small_database_is_unpacked_with_its_empty_folder():
+    grape("create", "db", "c", "--dim=2")
+    grape("snapshot", "db", "db.snapshot")
+    with tarfile.open("db.snapshot") as source:
+        source.extractall("unpacked", filter="data")
+    grape("erase-deleted", "unpacked")
+
+
 def test_sizes_are_read_from_pax_headers_and_in_binary():
     with grapedb.open("db") as db:
         add(db, 0, 5)
@@ -72,7 +80,7 @@ def test_sizes_are_read_from_pax_headers_and_in_binary():
         points = content(db)
     for name in ("pax", "binary"):
         with tarfile.open("db.snapshot") as source, open(name, "wb") as out:
-            for member in source:
+            for member in filter(tarfile.TarInfo.isfile, source):
                 data, size = source.extractfile(member).read(), member.size
                 member.pax_headers, member.size = {"size": str(size)} if name == "pax" else {}, 0
                 header = bytearray(member.tobuf(tarfile.PAX_FORMAT))

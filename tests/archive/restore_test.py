@@ -1,8 +1,10 @@
 """Tests that every source restores into every target."""
 
+import contextlib
 import json
 import os
 import tempfile
+import threading
 from pathlib import Path
 
 import grapedb
@@ -128,3 +130,32 @@ def test_a_handle_that_only_reads_does_not_restore_on_a_server(saved, folder):
         with pytest.raises(grapedb.ReadOnlyError):
             db.restore("backup")
         assert db.collections() == []
+
+
+def test_a_collection_that_is_created_during_a_restore_stays(target):
+    with grapedb.open("original") as db:
+        add(db, 0, 10, name="a")
+        add(db, 0, 20_000, name="b")
+        db.backup("backup")
+
+    def create_after_a():
+        while "a" not in target.collections():
+            pass
+        with contextlib.suppress(grapedb.ExistsError):
+            created.append(target.create_collection("b", 2))
+
+    created = []
+    thread = threading.Thread(target=create_after_a)
+    thread.start()
+    with contextlib.suppress(grapedb.ExistsError):
+        target.restore("backup")
+    thread.join()
+    assert target.collection("b").count() == (0 if created else 20_000)
+
+
+def test_the_key_of_the_command_may_be_that_of_the_target_alone(saved):
+    Path("key").write_bytes(os.urandom(32))
+    for number, source in enumerate(["backup", "archive", "c.jsonl.gz"]):
+        with grapedb.open(f"target{number}", key="file:key") as db:
+            grape("restore", source, f"target{number}", GRAPE_KEY="file:key")
+            assert content(db) == saved["c"]

@@ -91,7 +91,7 @@ static void wrong_arguments_are_named(void) {
     options.newer = 1;
     CHECK_STATUS(GRAPE_E_UNSUPPORTED, grape_backup(db, folder, &options.known, &error));
     options.newer = 0;
-    options.known.flags = 1;
+    options.known.flags = 2;
     CHECK_STATUS(GRAPE_E_UNSUPPORTED, grape_backup(db, folder, &options.known, &error));
     options.known.flags = 0;
     options.known.collection = "other";

@@ -19,7 +19,7 @@ from comparison import Comparison  # noqa: E402
 from python_calls import Calls  # noqa: E402
 
 STATUSES = ("OK INVALID NOT_FOUND EXISTS UNSUPPORTED LIMIT CONFLICT IO CORRUPT NOMEM BUSY CLOSED FORKED "
-            "READONLY FULL UNKNOWN_OUTCOME CANCELLED INTERNAL RETRY").split()
+            "READONLY FULL UNKNOWN_OUTCOME CANCELLED INTERNAL RETRY CROSS_SHARD KEY").split()
 # Public functions that no case calls.
 UNCALLED = {
     "AsyncDatabase.health": "is not a request; tests/python/database_test.py tests it",

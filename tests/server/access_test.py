@@ -65,7 +65,7 @@ def each_level_allows_its_routes_only(folder):
         if method == "GET" or (method == "POST" and re.match(
                 r"/changes|/facet|/points($|/(scroll|count|pairs|query|search|recommend|discover))", rest)):
             return 1
-        if rest in ("", "/cluster", "/rename", "/shards", "/shards/delete") or rest.endswith(
+        if rest in ("", "/cluster", "/rename", "/copy", "/shards", "/shards/delete") or rest.endswith(
                 ("/snapshots/recover", "/snapshots/upload")):
             return 5
         return 2 if rest.startswith("/points") else 3

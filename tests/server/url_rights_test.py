@@ -25,7 +25,7 @@ REQUESTS = {
     "facet": {"key": "n"}, "facet_numbers": {"key": "n"}, "explain": {}, "optimize": {}, "get_changes": {},
     "create_field_index": {"field_name": "n", "field_schema": "integer"}, "delete_field_index": {"field_name": "n"},
     "query_points_groups": {"group_by": "n"}, "search_matrix_pairs": {}, "find_pairs": {},
-    "rename_collection": {"new_name": "e"},
+    "rename_collection": {"new_name": "e"}, "copy_collection": {"new_name": "f"},
     "create_vector_name": {"vector_name": "v", "dense": VECTOR}, "delete_vector_name": {"vector_name": "v"},
     **dict.fromkeys(["get_collections", "update_aliases", "database_info", "flush", "pause_background",
                      "resume_background", "verify", "erase_deleted", "begin_transaction", "commit_transaction",

@@ -31,6 +31,7 @@ PLACES: dict[str, dict[str, tuple[str, Json]]] = {
         "position": ("`position` of an earlier reply, to continue after it", TEXT),
         "checksum": ("the SHA-256 of the file", TEXT | {"pattern": "^[0-9a-fA-F]{64}$"}),
         "from_collection": ("the collection to take from a full snapshot; missing: that with the same name", TEXT),
+        "replace": ("false: fail if the collection exists", {"type": "boolean"}),
     },
     "header": {
         "last-event-id": ("the id of the last event that the client received; overrides `position`", TEXT),

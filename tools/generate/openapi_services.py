@@ -139,8 +139,8 @@ SERVICES = {
         "Restores a collection from a snapshot of this server or from a URL.", TRUE, body=options(
             "location", checksum=about("the SHA-256 of the file", TEXT), api_key=about("for the URL", TEXT),
             location=about("`file:///NAME.snapshot`, or a URL if `service.enable_snapshot_url_recovery` is set", TEXT)),
-        parameters="wait from_collection", others=ACCEPTED),
+        parameters="wait from_collection replace", others=ACCEPTED),
     "recover_from_uploaded_snapshot": Service(
         "Restores a collection from an uploaded snapshot.", TRUE, body=record(snapshot=FILE),
-        body_type="multipart/form-data", parameters="checksum from_collection"),
+        body_type="multipart/form-data", parameters="checksum from_collection replace"),
 }

@@ -9,7 +9,9 @@ namespace grape::engine::backup {
 
 class BatchWriter {
   public:
-    explicit BatchWriter(storage::Store& store) : store_(store) {}
+    // With `adds_data`, the writes do not use the reserve for a full disk.
+    explicit BatchWriter(storage::Store& store, bool adds_data = false)
+        : store_(store), adds_data_(adds_data) {}
 
     base::Status put(std::string_view key, std::string_view value) {
         constexpr size_t kBatchBytes = 1u << 20;
@@ -20,6 +22,7 @@ class BatchWriter {
     // Writes the last batch. Must be called before the store is read or closed.
     base::Status flush() {
         if (batch_.empty()) return {};
+        batch_.adds_data = adds_data_;
         GRAPE_TRY(store_.write(batch_, storage::Sync::no));
         batch_.clear();
         return {};
@@ -27,6 +30,7 @@ class BatchWriter {
 
   private:
     storage::Store& store_;
+    const bool adds_data_;
     storage::WriteBatch batch_;
 };
 

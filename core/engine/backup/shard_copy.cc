@@ -34,7 +34,7 @@ class Copier {
           state_(state),
           rows_(state.rows),
           shard_(target_->shard()),
-          out_(*copy.to.store) {}
+          out_(*copy.to.store, copy.as != nullptr) {}
 
     Status run();
 
@@ -166,6 +166,7 @@ Result<storage::BlobIdentity> Copier::copy_file(const storage::Blob& blob, BlobK
     if (const auto known = files_.find(old_number); known != files_.end()) return known->second;
     storage::BlobIdentity& copied = files_[old_number] = blob.identity();
     if (copy_.as != nullptr) {
+        copied.linked_number = copied.written_number();
         GRAPE_ASSIGN(copied.file_number, copy_.to.next_file_number());
     }
     const auto clean = clean_indexes_.find(old_number);

@@ -2,7 +2,6 @@
 // Thread-safe as documented for each member's type; plain values do not change after opening.
 #pragma once
 
-#include <algorithm>
 #include <atomic>
 #include <functional>
 #include <memory>
@@ -26,28 +25,6 @@
 
 namespace grape::engine::snapshot {
 
-// The numbers of collections that are being filled and are in no snapshot yet. Thread-safe.
-class UnfinishedCopies {
-  public:
-    void add(uint32_t number) {
-        const base::MutexLock lock(mutex_);
-        numbers_.push_back(number);
-    }
-    void remove(uint32_t number) {
-        const base::MutexLock lock(mutex_);
-        if (const auto found = std::ranges::find(numbers_, number); found != numbers_.end())
-            numbers_.erase(found);
-    }
-    std::vector<uint32_t> all() const {
-        const base::MutexLock lock(mutex_);
-        return numbers_;
-    }
-
-  private:
-    mutable base::Mutex mutex_;
-    std::vector<uint32_t> numbers_ GRAPE_GUARDED_BY(mutex_);
-};
-
 struct Services {
     Sizes sizes;
     CacheLoan cache_loan;
@@ -69,7 +46,6 @@ struct Services {
     std::unique_ptr<FileTable> files;
     std::shared_ptr<PinTable> pins = std::make_shared<PinTable>();
     SnapshotSlots snapshots;
-    UnfinishedCopies unfinished_copies;
     // While this is locked, no vector file or index of vectors is added or replaced.
     base::Mutex register_mutex;
     // Called on any thread after a shard was loaded or flushed. Set before the first request.

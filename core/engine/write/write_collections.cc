@@ -14,15 +14,6 @@ using base::Status;
 
 namespace {
 
-Status check_free(const snapshot::DatabaseState& state, const std::string& name,
-                  std::string_view field) {
-    const snapshot::NameTable::Entry* taken = state.names.find(name);
-    if (taken == nullptr) return {};
-    return Status::make_exists(field, ": there is already ",
-                               taken->alias ? "an alias" : "a collection", " named '", name, "'")
-        .with_detail(base::Detail::collection);
-}
-
 // Adds the members of `changes` to a setting, if there are any.
 void merge_setting(std::optional<base::JsonValue>& setting,
                    const std::optional<base::JsonValue>& changes) {
@@ -261,6 +252,15 @@ struct AliasAction {
 };
 
 }  // namespace
+
+Status check_free(const snapshot::DatabaseState& state, const std::string& name,
+                  std::string_view field) {
+    const snapshot::NameTable::Entry* taken = state.names.find(name);
+    if (taken == nullptr) return {};
+    return Status::make_exists(field, ": there is already ",
+                               taken->alias ? "an alias" : "a collection", " named '", name, "'")
+        .with_detail(base::Detail::collection);
+}
 
 Status apply_create(commit::StagedCommit& staged, const request::CreateCollection& request) {
     if (request.if_not_exists) {

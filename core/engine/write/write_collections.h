@@ -6,6 +6,9 @@
 
 namespace grape::engine::write {
 
+// Fails if a collection or an alias has the name. The message begins with `field`.
+base::Status check_free(const snapshot::DatabaseState& state, const std::string& name,
+                        std::string_view field);
 base::Status apply_create(commit::StagedCommit& staged, const request::CreateCollection& request);
 base::Status apply_update(commit::StagedCommit& staged, const request::UpdateCollection& request);
 // Sets `existed` to whether the collection existed. Deleting a missing collection is not an error.

@@ -167,6 +167,14 @@ Status stage_collection(host::Host& host, const Defaults& defaults, const std::s
     return stage_and_finish(host, source, name, info, finish, stage, check);
 }
 
+Status check_name(host::Host& host, const std::string& name, engine::IfExists if_exists) {
+    GRAPE_ASSIGN(const auto catalogue, host.latest_catalogue(kUnavailableMs));
+    if (if_exists == engine::IfExists::replace || !catalogue->resolve(name).ok()) return {};
+    return Status::make_exists("new_name: there is already a collection or an alias named '", name,
+                               "'")
+        .with_detail(base::Detail::collection);
+}
+
 // The file `moved.GROUP` tells a later start that the collection in the cluster is this one.
 Status move_collection(host::Host& host, const Defaults& defaults, const std::string& name,
                        const Place& source, const base::Path& folder) {
@@ -271,36 +279,29 @@ Status take_over_database(host::Host& host, const Defaults& defaults) {
 }
 
 Status restore_collection(host::Host& host, const Defaults& defaults, const std::string& name,
-                          const UseDatabase& fill) {
-    GRAPE_TRY(host.latest_catalogue(kUnavailableMs).status());  // fails before a long download
+                          engine::IfExists if_exists, const UseDatabase& fill) {
+    const auto check = [&] { return check_name(host, name, if_exists); };
+    GRAPE_TRY(check());  // fails before a long download
     Temporary copy(host);
     GRAPE_TRY(fill_temporary(host, copy, fill));
-    return stage_collection(host, defaults, name, copy.place());
+    return stage_collection(host, defaults, name, copy.place(), check);
 }
 
 Status copy_collection(host::Host& host, const Defaults& defaults,
                        const request::CopyCollection& request) {
     const std::string& name = request.new_name;
+    const auto if_exists = request.replace ? engine::IfExists::replace : engine::IfExists::fail;
     GRAPE_TRY(request::check_new_collection_name(name, "new_name"));
-    const auto find_source = [&]() -> Result<std::string> {
-        GRAPE_ASSIGN(const auto catalogue, host.latest_catalogue(kUnavailableMs));
-        GRAPE_ASSIGN(std::string source, catalogue->resolve(request.collection));
-        const Result<std::string> taken = catalogue->resolve(name);
-        if (taken.ok() && (*taken != name || !request.replace)) {
-            return Status::make_exists("new_name: there is already ",
-                                       *taken != name ? "an alias" : "a collection", " named '",
-                                       name, "'")
-                .with_detail(base::Detail::collection);
-        }
-        if (source != name) return source;
-        return Status::make_invalid("new_name: a collection cannot replace itself");
-    };
-    GRAPE_ASSIGN(const std::string source, find_source());
+    GRAPE_ASSIGN(const auto catalogue, host.latest_catalogue(kUnavailableMs));
+    GRAPE_ASSIGN(const std::string source, catalogue->resolve(request.collection));
+    const Result<std::string> taken = catalogue->resolve(name);
+    GRAPE_TRY(
+        check_name(host, name, taken.ok() && *taken != name ? engine::IfExists::fail : if_exists));
+    if (source == name) return Status::make_invalid("new_name: a collection cannot replace itself");
     return copy_out(host, source, std::nullopt, [&](engine::Database& points) {
-        return restore_collection(host, defaults, name, [&](engine::Database& copy) -> Status {
-            GRAPE_TRY(copy.restore_collection(
-                points, {source, name, [&host] { return host.check_running(); }}));
-            return find_source().status();  // the name may have been taken meanwhile
+        return restore_collection(host, defaults, name, if_exists, [&](engine::Database& copy) {
+            return copy.restore_collection(
+                points, {source, name, [&host] { return host.check_running(); }});
         });
     });
 }

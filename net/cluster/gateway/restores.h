@@ -12,7 +12,7 @@ namespace grape::net::cluster::gateway {
 // Creates or replaces a collection by the one with the same name that `fill` writes, and adds the
 // aliases that are free.
 base::Status restore_collection(host::Host& host, const Defaults& defaults, const std::string& name,
-                                const UseDatabase& fill);
+                                engine::IfExists if_exists, const UseDatabase& fill);
 // Copies the points of one moment, as a snapshot and its restore would.
 base::Status copy_collection(host::Host& host, const Defaults& defaults,
                              const request::CopyCollection& request);

@@ -71,7 +71,7 @@ class Cluster : public rest::KeyStates {
     // Calls `fill` to restore a shard or a collection in a temporary database, then copies it to
     // the cluster.
     virtual base::Status copy_in(const std::string& collection, std::optional<uint64_t> shard_id,
-                                 const UseDatabase& fill) = 0;
+                                 engine::IfExists if_exists, const UseDatabase& fill) = 0;
     // Returns Code::full if the disk of the node, which has that database, is nearly full.
     virtual base::Status check_disk() = 0;
     // Returns why this node cannot answer requests yet, or cannot any more.

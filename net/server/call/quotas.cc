@@ -33,6 +33,7 @@ constexpr Resource kAll[] = {{"resident_memory", "Resident memory usage"},
 // As in Qdrant, only the deletion of whole points frees room.
 struct AddsData {
     bool operator()(const request::DeletePoints&) const { return false; }
+    bool operator()(const request::CopyCollection&) const { return true; }
     bool operator()(const request::BatchUpdate& batch) const {
         return std::ranges::any_of(batch.operations,
                                    [](const auto& each) { return std::visit(AddsData(), each); });

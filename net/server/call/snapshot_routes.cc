@@ -61,10 +61,12 @@ snapshots::Subject subject_of(const Services& services, const rest::Match& match
 }
 
 snapshots::WithDatabase target_of(Services& services, const std::string& collection,
-                                  std::optional<uint64_t> shard_id) {
-    return [&services, collection, shard_id](const snapshots::UseDatabase& fill) {
-        return services.cluster == nullptr ? fill(*services.database)
-                                           : services.cluster->copy_in(collection, shard_id, fill);
+                                  std::optional<uint64_t> shard_id,
+                                  engine::IfExists if_exists = engine::IfExists::replace) {
+    return [&services, collection, shard_id, if_exists](const snapshots::UseDatabase& fill) {
+        return services.cluster == nullptr
+                   ? fill(*services.database)
+                   : services.cluster->copy_in(collection, shard_id, if_exists, fill);
     };
 }
 
@@ -120,10 +122,13 @@ struct SnapshotCall {
                 return Status::make_cancelled("the client has left");
             return services.cluster == nullptr ? Status() : services.cluster->check_disk();
         };
+        const auto if_exists = rest::parameter(match.query, "replace") == "false" && !shard_id
+                                   ? engine::IfExists::fail
+                                   : engine::IfExists::replace;
         return reply_true(services.snapshots.restore(
-            target_of(services, collection, shard_id),
+            target_of(services, collection, shard_id, if_exists),
             {collection, source, checksum, check, rest::parameter(match.query, "from_collection"),
-             std::move(archive), key}));
+             std::move(archive), key, if_exists}));
     }
 };
 

@@ -320,10 +320,11 @@ class ClusterNode final : public call::Cluster {
     }
 
     Status copy_in(const std::string& collection, std::optional<uint64_t> shard_id,
-                   const UseDatabase& fill) override {
+                   engine::IfExists if_exists, const UseDatabase& fill) override {
         if (shard_id)
             return net::cluster::gateway::restore_shard(host_, collection, *shard_id, fill);
-        return net::cluster::gateway::restore_collection(host_, defaults_, collection, fill);
+        return net::cluster::gateway::restore_collection(host_, defaults_, collection, if_exists,
+                                                         fill);
     }
 
     Status check_disk() override { return host_.shards().check_disk(); }

@@ -122,13 +122,19 @@ Status Store::restore_into(engine::Database& database, const Restore& restore) c
         source.key = key_;
         source.memory_bytes_max = memory_bytes_max_;
         return database.restore_collection(
-            source, {restore.from.empty() ? restore.collection : restore.from, restore.collection,
-                     [&] { return check_restore(restore); }});
+            source, {restore.from.empty() ? restore.collection : restore.from,
+                     restore.collection,
+                     [&] { return check_restore(restore); },
+                     {},
+                     restore.if_exists});
     }
     return receive(restore, [&](engine::Database& snapshot) -> Status {
         GRAPE_ASSIGN(const std::string from, choose_collection(snapshot, restore));
-        return database.restore_collection(
-            snapshot, {from, restore.collection, [&] { return check_restore(restore); }});
+        return database.restore_collection(snapshot, {from,
+                                                      restore.collection,
+                                                      [&] { return check_restore(restore); },
+                                                      {},
+                                                      restore.if_exists});
     });
 }
 
@@ -157,7 +163,7 @@ Status Store::check_restore(const Restore& restore, uint64_t bytes) const {
 
 Status Store::receive(const Restore& restore, const UseDatabase& use) const {
     GRAPE_ASSIGN(const auto scratch, Scratch::make(directory_));
-    const std::string path = scratch->path_of("snapshot");
+    const std::string path = scratch->path_of("archive");
     GRAPE_ASSIGN(File file, File::open(path, File::Mode::create, nullptr));
     GRAPE_ASSIGN(const std::string checksum, write_with_checksum(file, [&](const Sink& write) {
                      return restore.source([&](std::string_view part) -> Status {

@@ -77,6 +77,7 @@ class Store {
         engine::OpenOptions archive = {};
         // Unless it is empty, a restore with the key of a recent one succeeds and does nothing.
         std::string_view key = {};
+        engine::IfExists if_exists = engine::IfExists::replace;
     };
     // Creates or replaces a collection from a snapshot. Returns Code::busy while another one is
     // being restored.

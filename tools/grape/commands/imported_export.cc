@@ -38,15 +38,16 @@ ImportedExport::Folder::~Folder() {
 }
 
 ImportedExport::ImportedExport(const std::string& path, std::string collection,
-                               bool builds_indexes) {
+                               bool is_for_new_database) {
     if (collection.empty()) {
         collection = path.substr(path.find_last_of(base::system::kSeparators) + 1);
         collection.resize(std::min(collection.find('.', 1), collection.size()));
     }
     syntax::Command import = import_command();
-    import.options.push_back({.name = "no-archive", .help = ""});
+    for (const char* const name : {"no-archive", "no-key"})
+        import.options.push_back({.name = name, .help = ""});
     std::vector<std::string> words = {"--create", "--no-archive", "--durability=none"};
-    if (!builds_indexes) words.emplace_back("--no-optimize");
+    if (!is_for_new_database) words.insert(words.end(), {"--no-optimize", "--no-key"});
     words.insert(words.end(), {"--", database(), collection, path});
     support::Output nowhere = support::Output::discarding();
     run_import(syntax::Arguments(import, words), nowhere);

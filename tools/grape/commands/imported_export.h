@@ -12,7 +12,8 @@ class ImportedExport {
     static bool suits(const std::string& path);
 
     // An export has no name for its collection. If `collection` is empty, the file gives it.
-    ImportedExport(const std::string& path, std::string collection, bool builds_indexes);
+    // Only for a new database does the copy get indexes, and the key in GRAPE_KEY.
+    ImportedExport(const std::string& path, std::string collection, bool is_for_new_database);
     ImportedExport(const ImportedExport&) = delete;
     ImportedExport& operator=(const ImportedExport&) = delete;
 

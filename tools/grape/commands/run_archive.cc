@@ -127,7 +127,15 @@ support::Failure no_collection(const syntax::Arguments& arguments, const support
             GRAPE_E_NOT_FOUND};
 }
 
-std::string restore_options(const syntax::Arguments& arguments) {
+// GRAPE_KEY may be meant for the target alone.
+std::optional<std::string> key_of_source(const std::string& source) {
+    const std::optional<std::string> key = requests::database_key();
+    OpenOptions without_key;
+    without_key.read_only = true;
+    return key && Database::open(source, without_key) ? std::nullopt : key;
+}
+
+std::string restore_options(const syntax::Arguments& arguments, const std::string& source) {
     std::string json = support::cat("{\"replace\":", arguments.has("replace") ? "true" : "false",
                                     ",\"missing\":", arguments.has("missing") ? "true" : "false",
                                     requests::filter_member(arguments));
@@ -136,14 +144,14 @@ std::string restore_options(const syntax::Arguments& arguments) {
         if (arguments.has(option))
             json += support::cat(",\"", member, "\":", support::quote(arguments.text(option)));
     }
-    if (const auto key = requests::database_key()) json += ",\"key\":" + support::quote(*key);
+    if (const auto key = key_of_source(source)) json += ",\"key\":" + support::quote(*key);
     return json + "}";
 }
 
 // Returns the number of points.
 uint64_t copy_into(const syntax::Arguments& arguments, const std::string& source) {
     refuse_unless(!arguments.has("take-over"), "--take-over: needs a new directory");
-    const std::string options = restore_options(arguments);
+    const std::string options = restore_options(arguments, source);
     requests::Session session(arguments, requests::Access::write);
     std::optional<support::Interrupts> interrupts(std::in_place);
     grape_stop stop = GRAPE_STOP_INIT;

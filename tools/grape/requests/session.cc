@@ -43,7 +43,7 @@ Database open(const syntax::Arguments& arguments, Access access) {
     options.background = access == Access::write || access == Access::create;
     options.shared = true;
     options.read_only = arguments.has("read-only");
-    options.key = database_key();
+    if (!arguments.has("no-key")) options.key = database_key();
     if (!options.key && access == Access::create && !is_url(arguments.text("DATABASE")))
         refuse_other_names_of_key();
     options.archive = archive_for(arguments, access);
