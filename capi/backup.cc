@@ -2,13 +2,14 @@
 #include "capi/guard.h"
 #include "capi/options.h"
 #include "capi/requests.h"
-#include "capi/temporary_folder.h"
 #include "storage/crypto/placeholder.h"
 #include "storage/directory/snapshot_file.h"
+#include "storage/directory/temporary_folder.h"
 
 namespace grape::capi {
 
 using base::Status;
+using storage::directory::TemporaryFolder;
 
 base::Result<engine::backup::BackupOptions> BackUp::options() const {
     GRAPE_TRY(check_path(path));

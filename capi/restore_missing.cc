@@ -4,7 +4,7 @@
 #include <set>
 
 #include "capi/restore.h"
-#include "core/engine/point_copy.h"
+#include "core/engine/backup/point_copy.h"
 #include "core/reply/json_parts.h"
 
 namespace grape::capi {
@@ -38,8 +38,8 @@ class MissingPoints {
     Status read_limits();
     Status read_shard_keys();
     Status restore_from(engine::Database& source, const request::FilterPtr& filter);
-    Result<std::vector<PointId>> find_missing(const engine::CopiedPoints& points);
-    Status insert(engine::CopiedPoints points);
+    Result<std::vector<PointId>> find_missing(const engine::backup::CopiedPoints& points);
+    Status insert(engine::backup::CopiedPoints points);
 
     const Call& call_;
     const engine::SourceCollection& from_;
@@ -80,7 +80,8 @@ Status MissingPoints::read_shard_keys() {
     return {};
 }
 
-Result<std::vector<PointId>> MissingPoints::find_missing(const engine::CopiedPoints& points) {
+Result<std::vector<PointId>> MissingPoints::find_missing(
+    const engine::backup::CopiedPoints& points) {
     std::vector<PointId> ids;
     for (const reply::ReplyPoint& point : points) {
         const std::string tag(tags_ ? request::tag_in(point.id) : "");
@@ -101,7 +102,7 @@ Result<std::vector<PointId>> MissingPoints::find_missing(const engine::CopiedPoi
 }
 
 // A point that was written meanwhile stays as it is.
-Status MissingPoints::insert(engine::CopiedPoints points) {
+Status MissingPoints::insert(engine::backup::CopiedPoints points) {
     for (reply::ReplyPoint& point : points) point.version = 0;  // leaves it out
     GRAPE_TRY(send_json(call_, "upsert_points", to_,
                         "\"update_mode\":\"insert_only\",\"points\":" + json_text(points))
@@ -116,7 +117,8 @@ Status MissingPoints::restore_from(engine::Database& source, const request::Filt
                      source.execute({.body = std::move(body), .write = {}, .is_internal = true}));
         return std::move(reply.body);
     };
-    engine::PointCopy copy = {read, from_.name, std::bind_front(&MissingPoints::insert, this)};
+    engine::backup::PointCopy copy = {read, from_.name,
+                                      std::bind_front(&MissingPoints::insert, this)};
     copy.page_points_max = static_cast<size_t>(points_max_);
     request::ScrollPoints scroll = {from_.name, std::nullopt, points_max_, {}, {}, filter};
     do {

@@ -1,19 +1,18 @@
 // Restores a whole collection through a URL. A server reads its own archive itself. It never opens
 // other places that a client names, so it gets their points as an uploaded snapshot.
-#include <filesystem>
-
 #include "capi/requests.h"
 #include "capi/restore.h"
-#include "capi/temporary_folder.h"
 #include "core/base/random.h"
 #include "core/base/system/memory.h"
 #include "storage/directory/snapshot_file.h"
+#include "storage/directory/temporary_folder.h"
 
 namespace grape::capi {
 
 using base::JsonValue;
 using base::Result;
 using base::Status;
+using storage::directory::TemporaryFolder;
 
 namespace {
 
@@ -77,12 +76,10 @@ Status write_form(const base::Path& directory, const std::string& boundary, base
 Status upload_snapshot(shared::Session& server, const ServerRestore& restore) {
     shared::Stopper stopper(server);
     const shared::Waiting stop = [&stopper] { return stopper.check(); };
-    std::error_code error;
-    const std::u8string system_folder = std::filesystem::temp_directory_path(error).u8string();
-    if (error) return Status::make_io("the folder for temporary files: ", error.message());
-    GRAPE_ASSIGN(const std::unique_ptr<TemporaryFolder> folder,
-                 TemporaryFolder::make(std::string(system_folder.begin(), system_folder.end()) +
-                                       "/grape-restore"));
+    std::string parent;
+    if (const int error = base::system::temporary_folder(parent))
+        return base::errno_status(error, "open", "the folder for temporary files");
+    GRAPE_ASSIGN(const auto folder, TemporaryFolder::make(parent + "/grape-restore"));
     const base::Path directory = folder->path() / "database", form = folder->path() / "form";
     GRAPE_TRY(copy_to_directory(restore, directory, stop));
     GRAPE_ASSIGN(const uint64_t random, base::random_id());

@@ -51,7 +51,8 @@ static int32_t report_progress(void* ctx, uint64_t points_done, uint64_t points_
     return grapeGoProgress((uintptr_t)ctx, points_done, points_total);
 }
 
-grape_status grape_go_restore(grape_db* db, const char* source, const char* options, grape_stop* stop, grape_buffer* report, grape_error* error) {
+grape_status grape_go_restore(grape_db* db, const char* source, const char* options,
+                              grape_stop* stop, grape_buffer* report, grape_error* error) {
     grape_stop* const outer = grape_set_stop(stop);
     const grape_status status = grape_restore(db, source, options, report, error);
     grape_set_stop(outer);

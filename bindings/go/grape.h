@@ -811,8 +811,8 @@ GRAPE_API GRAPE_CHECKED grape_status grape_backup(grape_db* db, const char* path
  *  a cluster. Each whole collection appears atomically. docs/backup.md has the details.
  *
  *  @param source        a path for grape_open(), such as "s3://backups/shop?at=-10m"
- *  @param options_json  NULL: all collections, none of which may exist. Otherwise an object with any
- *                       of "collection", "new_name", "replace", "missing", "filter" and "key"
+ *  @param options_json  NULL: all collections, none of which may exist. Otherwise an object with
+ * any of "collection", "new_name", "replace", "missing", "filter" and "key"
  *  @param report        may be NULL; receives JSON such as {"collections":["a"],"points":12} */
 GRAPE_API GRAPE_CHECKED grape_status grape_restore(grape_db* db, const char* source,
                                                    const char* options_json, grape_buffer* report,

@@ -7,7 +7,6 @@
 #include <memory>
 #include <utility>
 
-#include "core/base/bundle.h"
 #include "core/base/nomem.h"
 #include "core/base/system/strict_files.h"
 

@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <span>
 #include <string>
@@ -110,6 +111,15 @@ class File {
     std::shared_ptr<const Bundle> bundle_;  // if set, it owns the descriptor
     system::Range member_;
     bool bypasses_cache_ = false;
+};
+
+// A file that contains the files of a directory, each in one piece. Path::into() makes them
+// readable as if they were unpacked. Immutable.
+struct Bundle {
+    std::string path;  // of `file`
+    File file;
+    // By their names within the directory, such as "store/CURRENT". All lie within `file`.
+    std::map<std::string, system::Range, std::less<>> members;
 };
 
 bool exists(const Path& path);

@@ -2,7 +2,6 @@
 
 #include <atomic>
 
-#include "core/base/bundle.h"
 #include "core/base/check.h"
 #include "core/base/file.h"
 #include "core/base/system/strict_files.h"

@@ -12,7 +12,6 @@
 #include "storage/directory/directory.h"
 #include "storage/directory/directory_keys.h"
 #include "storage/directory/directory_lock.h"
-#include "storage/directory/snapshot_file.h"
 #include "storage/scratch.h"
 #include "storage/stores/leveldb_store.h"
 #include "storage/stores/memory_store.h"
@@ -91,27 +90,17 @@ Status DatabaseImpl::plan_memory(storage::stores::StoreOptions& store) {
     return {};
 }
 
-// A snapshot file needs no lock, because nothing changes it.
-Status DatabaseImpl::lock_directory() {
-    const bool writes = !options_.path.is_read_only();
-    base::Path& path = services_.directory;
-    if (options_.path.bundle() != nullptr) {
-        path = options_.path;
-        return {};
-    }
-    GRAPE_ASSIGN(path, storage::directory::bind_directory(options_.path,
-                                                          writes && options_.create_if_missing));
-    GRAPE_ASSIGN(lock_, writes ? storage::directory::lock_directory(path, options_.shared)
-                               : storage::directory::take_read_lock(path));
-    return {};
-}
-
 // Reports `opening` only after the directory is locked. A shared handle may try to open it many
 // times, and must report the state once.
 Status DatabaseImpl::open_directory(storage::stores::StoreOptions& store) {
     const bool writes = !options_.path.is_read_only();
-    GRAPE_TRY(lock_directory());
-    const base::Path& path = services_.directory;
+    base::Path& path = services_.directory = options_.path;
+    if (path.bundle() == nullptr) {  // nothing changes a snapshot file, so it needs no lock
+        GRAPE_ASSIGN(path, storage::directory::bind_directory(
+                               options_.path, writes && options_.create_if_missing));
+        GRAPE_ASSIGN(lock_, writes ? storage::directory::lock_directory(path, options_.shared)
+                                   : storage::directory::take_read_lock(path));
+    }
     enter(State::opening);
     GRAPE_ASSIGN(storage::directory::Identity identity, storage::directory::read_identity(path));
     if (path.bundle() == nullptr) GRAPE_TRY(upgrade_if_old(path, options_, identity));

@@ -84,7 +84,6 @@ class DatabaseImpl {
     base::Status plan_memory(storage::stores::StoreOptions& store);
     base::Status open_stores(archive::View* view);
     base::Status open_files(const storage::stores::StoreOptions& store);
-    base::Status lock_directory();
     base::Status open_directory(storage::stores::StoreOptions& store);
     base::Status start();
     base::Status warm_up() const;
@@ -143,12 +142,8 @@ class DatabaseImpl {
     base::Status maintain(request::PauseBackground, index::StopToken stop);
     base::Status maintain(request::ResumeBackground, index::StopToken stop);
     base::Status maintain(request::Flush, index::StopToken stop);
-    base::Status maintain(const request::Optimize& request, index::StopToken stop) {
-        return optimize(request.collection, stop);
-    }
-    base::Status maintain(request::EraseDeleted, index::StopToken stop) {
-        return erase_deleted(stop);
-    }
+    base::Status maintain(const request::Optimize& request, index::StopToken stop);
+    base::Status maintain(request::EraseDeleted, index::StopToken stop);
     // `points`: the memory for changed points; absent for catalogue changes.
     base::Result<reply::WriteReply> commit(commit::Change& change,
                                            const request::WriteOptions& options,
@@ -161,7 +156,6 @@ class DatabaseImpl {
     base::Status load(std::optional<uint32_t> only) const;
     base::Status optimize(const std::string& collection, index::StopToken stop = {});
     base::Status build_indexes(std::optional<uint32_t> only, index::StopToken stop);
-    base::Status erase_deleted(index::StopToken stop);
     // Returns Code::busy if `are_gone` does not become true in time.
     base::Status wait_for_readers(index::StopToken stop,
                                   const std::function<base::Result<bool>()>& are_gone);
@@ -191,10 +185,8 @@ class DatabaseImpl {
     std::unique_ptr<transaction::TransactionTable> transactions_;
     strict::RateLimits rate_limits_;
 
-    // A copy links files with deleted data, so it must not run during `erase_deleted`.
-    maintenance::WorkLock copy_lock_;
-    // The number of the collection that a copy fills, which is in no snapshot yet.
-    std::atomic<uint32_t> unfinished_copy_{UINT32_MAX};
+    maintenance::WorkLock copy_lock_;  // no copy may link files that `erase_deleted` replaces
+    std::atomic<uint32_t> unfinished_copy_{UINT32_MAX};  // its collection is in no snapshot yet
     std::atomic<bool> is_restoring_{false}, is_observed_{true};
     base::Mutex kept_mutex_;
     std::vector<std::shared_ptr<const snapshot::Snapshot>> kept_ GRAPE_GUARDED_BY(kept_mutex_);

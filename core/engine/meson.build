@@ -1,6 +1,6 @@
 engine_read_sources = files(
   'database.cc', 'database_impl.cc', 'dispatch.cc', 'health.cc', 'info.cc', 'memory_plan.cc', 'restore.cc',
-  'point_copy.cc', 'restore_source.cc', 'run_copy.cc',
+  'backup/point_copy.cc', 'restore_source.cc', 'run_copy.cc',
   'run_erase.cc', 'run_maintenance.cc', 'run_salvage.cc', 'run_upgrade.cc', 'run_write.cc', 'running_calls.cc',
   'transact.cc', 'read/cached_search.cc', 'read/example_reader.cc', 'read/explain_query.cc', 'read/group_search.cc',
   'negations.cc', 'pairs.cc', 'word_matches.cc', 'read/idf_weights.cc', 'read/ids_of_keys.cc',

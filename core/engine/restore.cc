@@ -1,8 +1,8 @@
 // Restores a collection from another database. The points are written to a hidden collection, like
 // any other points, and one commit then gives it the final name. So nothing from the files of the
 // source is used without the checks of an upsert. Graphs are built again afterwards.
+#include "core/engine/backup/point_copy.h"
 #include "core/engine/database_impl.h"
-#include "core/engine/point_copy.h"
 #include "core/engine/salvage/salvage.h"
 #include "core/engine/write/write_collections.h"
 
@@ -48,15 +48,15 @@ Status DatabaseImpl::copy_points(DatabaseImpl& source, const RestoreOptions& opt
     const auto read = [&source](request::RequestBody body) {
         return source.dispatch({std::move(body), {}}, {});
     };
-    const auto write = [this](CopiedPoints points) {
+    const auto write = [this](backup::CopiedPoints points) {
         request::UpsertPoints upsert =
-            upsert_of(std::string(snapshot::kStagingName), std::move(points));
+            backup::upsert_of(std::string(snapshot::kStagingName), std::move(points));
         return dispatch({.body = std::move(upsert), .write = {}, .is_copy = true}, {}).status();
     };
     const auto check = [&] {
         return stops_reads_ ? Status::make_closed("the database is being closed") : options.check();
     };
-    return PointCopy{read, options.from, write, check}.copy_all();
+    return backup::PointCopy{read, options.from, write, check}.copy_all();
 }
 
 Status DatabaseImpl::delete_staging() {

@@ -125,7 +125,7 @@ Status DatabaseImpl::wait_for_readers(index::StopToken stop,
         "when it has ended");
 }
 
-Status DatabaseImpl::erase_deleted(index::StopToken stop) {
+Status DatabaseImpl::maintain(request::EraseDeleted, index::StopToken stop) {
     const maintenance::WorkTurn turn(copy_lock_, stop);
     GRAPE_TRY(turn.status());
     GRAPE_TRY(commit_queue_->health());

@@ -117,6 +117,10 @@ Status DatabaseImpl::release_memory() {
     return moved;
 }
 
+Status DatabaseImpl::maintain(const request::Optimize& request, index::StopToken stop) {
+    return optimize(request.collection, stop);
+}
+
 Status DatabaseImpl::maintain(request::PauseBackground, index::StopToken) {
     background_->pause();
     graphs_->pause();

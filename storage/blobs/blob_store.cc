@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "core/base/bundle.h"
 #include "storage/blobs/blob_disk.h"
 
 namespace grape::storage::blobs {

@@ -6,7 +6,6 @@
 #include <numeric>
 #include <optional>
 
-#include "core/base/bundle.h"
 #include "core/base/clock.h"
 #include "core/base/split.h"
 

@@ -99,8 +99,8 @@ def test_a_backup_without_deleted_data_shares_all_files():
 @pytest.mark.parametrize("kind", ["plain", "memory", "archived", "encrypted and archived"])
 def test_branches_follow_a_model(kind):
     Path("key").write_bytes(os.urandom(32))
-    options = {name: value for word, name, value in [("encrypted", "key", "file:key"), ("archived", "archive", "archive")]
-               if word in kind}
+    options = ({"key": "file:key"} if "encrypted" in kind else {}) | (
+        {"archive": "archive"} if "archived" in kind else {})
     pick, db = random.Random(kind), grapedb.open(":memory:" if kind == "memory" else "db", **options)
     db.create_collection("a", 128, "euclid").create_index("n", "integer")
     model = {"a": {}}

@@ -51,7 +51,8 @@ static void restore(json_object* arguments, struct outcome* out) {
     json_object* options = restore_options(arguments);
     const char* path = path_in_case(json_object_get_string(member(arguments, "path")));
     grape_buffer report = GRAPE_BUFFER_INIT;
-    if (CALL(grape_restore)(db, path, json_object_to_json_string(options), &report, &out->error) == GRAPE_OK)
+    if (CALL(grape_restore)(db, path, json_object_to_json_string(options), &report, &out->error) ==
+        GRAPE_OK)
         out->result = json_tokener_parse(report.data);
     grape_buffer_release(&report);
     json_object_put(options);

@@ -120,6 +120,8 @@ int find_lock(Handle handle, Lock& kind, uint64_t& length);
 
 // Resolves a path against the working directory.
 int absolute_path(const char* path, std::string& out);
+// Finds the user's folder for temporary files.
+int temporary_folder(std::string& out);
 bool is_absolute(std::string_view path);
 // The system's text for an errno value.
 std::string error_text(int error);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <filesystem>
 #include <optional>
 #include <string_view>
 
@@ -77,6 +78,13 @@ std::string read_small_file(const std::string& path) {
     close(file);
     text.resize(size);
     return text;
+}
+
+int temporary_folder(std::string& out) {
+    std::error_code error;
+    const std::u8string path = std::filesystem::temp_directory_path(error).u8string();
+    out.assign(path.begin(), path.end());
+    return error.default_error_condition().value();
 }
 
 }  // namespace grape::base::system

@@ -1,6 +1,6 @@
 #include "net/cluster/gateway/temporary.h"
 
-#include "core/engine/point_copy.h"
+#include "core/engine/backup/point_copy.h"
 
 namespace grape::net::cluster::gateway {
 
@@ -62,14 +62,14 @@ Status copy_points(const host::Host& host, const Place& source, const std::strin
         GRAPE_ASSIGN(reply::Reply reply, source(std::move(body)));
         return std::move(reply.body);
     };
-    const auto write = [&](engine::CopiedPoints points) {
-        return target(engine::upsert_of(name, std::move(points))).status();
+    const auto write = [&](engine::backup::CopiedPoints points) {
+        return target(engine::backup::upsert_of(name, std::move(points))).status();
     };
     const auto check = [&host]() -> Status {
         GRAPE_TRY(host.check_running());
         return host.shards().check_disk();
     };
-    return engine::PointCopy{read, name, write, check}.copy_all();
+    return engine::backup::PointCopy{read, name, write, check}.copy_all();
 }
 
 }  // namespace grape::net::cluster::gateway

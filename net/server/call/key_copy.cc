@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "core/engine/point_copy.h"
+#include "core/engine/backup/point_copy.h"
 #include "core/request/decode/json_filter.h"
 #include "core/rest/errors.h"
 #include "core/rest/key_states.h"
@@ -38,7 +38,7 @@ class KeyCopy {
     Status fill_and_activate();
     Result<size_t> copy_changes();
     Result<reply::ReplyBody> read_points(request::RequestBody get);
-    Status write_points(engine::CopiedPoints points);
+    Status write_points(engine::backup::CopiedPoints points);
 
     const std::string collection_;
     const rest::Execute& execute_;
@@ -46,8 +46,8 @@ class KeyCopy {
     request::FilterPtr filter_;
     KeyState state_ = KeyState::missing;  // of the target
     std::map<PointId, uint64_t> copied_;  // the versions in the source
-    engine::PointCopy points_ = {std::bind_front(&KeyCopy::read_points, this), collection_,
-                                 std::bind_front(&KeyCopy::write_points, this)};
+    engine::backup::PointCopy points_ = {std::bind_front(&KeyCopy::read_points, this), collection_,
+                                         std::bind_front(&KeyCopy::write_points, this)};
 };
 
 Status KeyCopy::read(const JsonValue& arguments) {
@@ -93,10 +93,10 @@ Result<reply::ReplyBody> KeyCopy::read_points(request::RequestBody get) {
     return reply::ReplyBody(std::move(found));
 }
 
-Status KeyCopy::write_points(engine::CopiedPoints points) {
+Status KeyCopy::write_points(engine::backup::CopiedPoints points) {
     std::map<PointId, uint64_t> versions;
     for (const reply::ReplyPoint& point : points) versions[point.id] = point.version;
-    GRAPE_TRY(run_in(target_, engine::upsert_of(collection_, std::move(points))).status());
+    GRAPE_TRY(run_in(target_, engine::backup::upsert_of(collection_, std::move(points))).status());
     for (const auto& [id, version] : versions) copied_[id] = version;
     return {};
 }

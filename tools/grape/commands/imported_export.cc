@@ -1,7 +1,6 @@
 #include "tools/grape/commands/imported_export.h"
 
 #include <cstring>
-#include <filesystem>
 #include <random>
 
 #include "core/base/system/files.h"
@@ -24,9 +23,9 @@ bool ImportedExport::suits(const std::string& path) {
 }
 
 ImportedExport::Folder::Folder() {
-    const std::u8string all = std::filesystem::temp_directory_path().u8string();
-    path = support::cat(std::string(all.begin(), all.end()), "/grape-restore-",
-                        uint64_t{std::random_device()()});
+    if (const int error = base::system::temporary_folder(path))
+        throw support::Failure(support::Exit::io, support::cat("TMPDIR: ", std::strerror(error)));
+    path += support::cat("/grape-restore-", uint64_t{std::random_device()()});
     if (const int error =
             base::system::make_directory({base::system::kNoHandle, path.c_str()},
                                          base::system::Permissions::owner_only().bits()))

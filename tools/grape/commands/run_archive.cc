@@ -85,10 +85,19 @@ void take_over(const syntax::Arguments& arguments) {
     must_succeed(database.close());
 }
 
-Result<Database> open_moment(const std::string& moment) {
+// GRAPE_KEY may be meant for the target alone.
+std::optional<std::string> key_of_source(const std::string& source) {
+    const std::optional<std::string> key = requests::database_key();
+    OpenOptions without_key;
+    without_key.read_only = true;
+    return key && Database::open(source, without_key) ? std::nullopt : key;
+}
+
+Result<Database> open_moment(const std::string& moment,
+                             std::optional<std::string> key = requests::database_key()) {
     OpenOptions options;
     options.read_only = true;
-    options.key = requests::database_key();
+    options.key = std::move(key);
     return Database::open(moment, options);
 }
 
@@ -125,14 +134,6 @@ support::Failure no_collection(const syntax::Arguments& arguments, const support
     return {support::Exit::not_found,
             support::cat("the archive has no collection '", name, "' at that moment; ", advice),
             GRAPE_E_NOT_FOUND};
-}
-
-// GRAPE_KEY may be meant for the target alone.
-std::optional<std::string> key_of_source(const std::string& source) {
-    const std::optional<std::string> key = requests::database_key();
-    OpenOptions without_key;
-    without_key.read_only = true;
-    return key && Database::open(source, without_key) ? std::nullopt : key;
 }
 
 std::string restore_options(const syntax::Arguments& arguments, const std::string& source) {
@@ -375,7 +376,9 @@ support::Exit run_restore(const syntax::Arguments& arguments, support::Output& o
     if (report["cluster"].boolean()) return restore_cluster(arguments, report, exists, out);
     refuse_unless(!arguments.has("take-over") || !arguments.has("collection"),
                   "--take-over: needs the whole database, and not --collection");
-    Database source = requests::must(open_moment(chosen_moment(arguments)));
+    std::string moment = chosen_moment(arguments);
+    Database source = requests::must(
+        open_moment(moment, exists ? key_of_source(moment) : requests::database_key()));
     if (arguments.has("collection") && !has_collection(source, arguments.text("collection")))
         throw no_collection(arguments, report);
     const Health health = requests::must(source.health());
@@ -383,7 +386,6 @@ support::Exit run_restore(const syntax::Arguments& arguments, support::Output& o
     std::optional<uint64_t> missing;
     if (exists) {
         // The newest moment, or one like -10m, may be another one by now.
-        std::string moment = chosen_moment(arguments);
         if (!moment.contains("commit="))
             moment = with_parameter(moment, "commit", std::to_string(commit));
         const uint64_t points = copy_into(arguments, moment);

@@ -22,7 +22,7 @@ import (
 )
 
 var statuses = strings.Fields("OK INVALID NOT_FOUND EXISTS UNSUPPORTED LIMIT CONFLICT IO CORRUPT NOMEM BUSY CLOSED " +
-	"FORKED READONLY FULL UNKNOWN_OUTCOME CANCELLED INTERNAL RETRY")
+	"FORKED READONLY FULL UNKNOWN_OUTCOME CANCELLED INTERNAL RETRY CROSS_SHARD KEY")
 
 // A caseRun runs the steps of a case. `variables` contains the values of names such as "$version".
 type caseRun struct {

@@ -21,8 +21,8 @@ use crate::message::Json;
 use crate::operations::{AliasOperation, Operation, RawRequest};
 use crate::options::Durability;
 use crate::requests::{
-    BatchUpdate, BeginTransaction, CopyCollection, CreateAlias, CreateCollection, DeleteAlias, DeleteCollection,
-    RenameAlias, RenameCollection, UpdateAliases,
+    BatchUpdate, BeginTransaction, CopyCollection, CreateAlias, CreateCollection, DeleteAlias,
+    DeleteCollection, RenameAlias, RenameCollection, UpdateAliases,
 };
 use crate::restore::Restore;
 use crate::results::{Written, written};

@@ -84,7 +84,9 @@ impl<'a> Restore<'a> {
         let (mut report, mut error) = (Buffer::new(), NO_ERROR);
         let db = self.db.raw();
         // SAFETY: the arguments are valid during the call.
-        unsafe { sys::grape_restore(db, source.as_ptr(), options.as_ptr(), report.out(), &mut error) };
+        unsafe {
+            sys::grape_restore(db, source.as_ptr(), options.as_ptr(), report.out(), &mut error)
+        };
         Error::check(&error)?;
         let malformed = |error| Error::new(ErrorKind::Internal, format!("restore: {error}"));
         let mut report: Value = serde_json::from_slice(&report).map_err(malformed)?;

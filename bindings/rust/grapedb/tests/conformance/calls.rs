@@ -1,13 +1,13 @@
 //! Runs the calls of the cases with the methods of the crate.
 
 use std::collections::HashMap;
-use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
 use grapedb::*;
 use serde_json::{Value, json};
 
 use crate::call;
+use crate::copies;
 use crate::executor::block_on;
 use crate::filters::filter;
 use crate::queries::{lookup_from, prefetches, query, search_params};
@@ -199,34 +199,8 @@ impl Calls {
         let (db, arguments) = (self.db()?, &step["arguments"]);
         let collection = arguments["collection_name"].as_str();
         Ok(Some(match name {
-            "backup" => {
-                let path = self.folder.join(text(&arguments["path"])?);
-                let backup = call!(Database::backup(db, path));
-                let backup = call!(Backup::progress(backup, |_, _| ControlFlow::Continue(())));
-                let backup = match arguments.get("collection") {
-                    Some(name) => call!(Backup::collection(backup, text(name)?)),
-                    None => backup,
-                };
-                call!(Backup::run(backup))?;
-                Value::Null
-            }
-            "restore" => {
-                let path = self.folder.join(text(&arguments["path"])?);
-                let mut restore = call!(Database::restore(db, path));
-                for (name, value) in arguments.as_object().into_iter().flatten() {
-                    restore = match name.as_str() {
-                        "collection" => call!(Restore::collection(restore, text(value)?)),
-                        "new_name" => call!(Restore::new_name(restore, text(value)?)),
-                        "replace" => call!(Restore::replace(restore, boolean(value)?)),
-                        "missing" => call!(Restore::missing(restore, boolean(value)?)),
-                        "filter" => call!(Restore::filter(restore, filter(value)?)),
-                        "key" => call!(Restore::key(restore, text(value)?)),
-                        _ => restore,
-                    };
-                }
-                let restored = call!(Restore::run(restore))?;
-                json!({"collections": restored.collections, "points": restored.points})
-            }
+            "backup" => copies::backup(db, &self.folder, arguments)?,
+            "restore" => copies::restore(db, &self.folder, arguments)?,
             "request" => run!(self, call!(Database::request(db, arguments))),
             "database_info" => run!(self, call!(Database::info(db))),
             "verify" => run!(self, call!(Database::verify(db))),

@@ -5,6 +5,7 @@
 
 mod calls;
 mod compare;
+mod copies;
 mod executor;
 mod filters;
 mod public;
@@ -18,7 +19,7 @@ use calls::{Calls, Failure};
 use compare::Variables;
 use serde_json::{Value, json};
 
-const STATUSES: [&str; 19] = [
+const STATUSES: [&str; 21] = [
     "OK",
     "INVALID",
     "NOT_FOUND",
@@ -38,6 +39,8 @@ const STATUSES: [&str; 19] = [
     "CANCELLED",
     "INTERNAL",
     "RETRY",
+    "CROSS_SHARD",
+    "KEY",
 ];
 
 fn error_json(error: &grapedb::Error) -> Value {

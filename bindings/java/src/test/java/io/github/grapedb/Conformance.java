@@ -83,6 +83,14 @@ final class Conformance {
                 : call(Database.class, "open", folder.resolve((String) path).toString(), Arguments.options(options))));
     }
 
+    private Object restore(Map<String, Object> arguments) throws Exception {
+        String source = folder.resolve((String) arguments.remove("path")).toString();
+        Database target = databases.get(databases.size() - 1);
+        Restored restored = (Restored) (arguments.isEmpty() ? call(target, "restore", source)
+                : call(target, "restore", source, Arguments.options(arguments)));
+        return Map.of("collections", restored.collections(), "points", restored.points());
+    }
+
     private Object run(Map<String, Object> step) {
         String name = (String) step.get("call");
         Map<String, Object> arguments = new LinkedHashMap<>(Replies.map(step.getOrDefault("arguments", Map.of())));
@@ -117,11 +125,7 @@ final class Conformance {
                 return call(databases.get(databases.size() - 1), "backup",
                         folder.resolve((String) arguments.get("path")).toString(), arguments.get("collection"), progress);
             case "restore":
-                String source = folder.resolve((String) arguments.remove("path")).toString();
-                Database target = databases.get(databases.size() - 1);
-                Restored restored = (Restored) (arguments.isEmpty() ? call(target, "restore", source)
-                        : call(target, "restore", source, Arguments.options(arguments)));
-                return Map.of("collections", restored.collections(), "points", restored.points());
+                return restore(arguments);
             case "begin_transaction":
                 return transactions.put((String) step.get("transaction"),
                         call(database(), "transaction", Arguments.options(arguments)));

@@ -1,10 +1,10 @@
-#include "core/engine/point_copy.h"
+#include "core/engine/backup/point_copy.h"
 
 #include <algorithm>
 
 #include "core/engine/read/stored_vector.h"
 
-namespace grape::engine {
+namespace grape::engine::backup {
 
 using base::Result;
 using base::Status;
@@ -92,4 +92,4 @@ request::UpsertPoints upsert_of(std::string collection, CopiedPoints points) {
     return upsert;
 }
 
-}  // namespace grape::engine
+}  // namespace grape::engine::backup

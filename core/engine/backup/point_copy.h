@@ -9,7 +9,7 @@
 #include "core/reply/reply.h"
 #include "core/request/request.h"
 
-namespace grape::engine {
+namespace grape::engine::backup {
 
 using CopiedPoints = std::vector<reply::ReplyPoint>;
 
@@ -31,4 +31,4 @@ struct PointCopy {
 
 request::UpsertPoints upsert_of(std::string collection, CopiedPoints points);
 
-}  // namespace grape::engine
+}  // namespace grape::engine::backup

@@ -7,7 +7,7 @@
 #include "core/base/file.h"
 #include "core/base/random.h"
 
-namespace grape::capi {
+namespace grape::storage::directory {
 
 class TemporaryFolder {
   public:
@@ -34,4 +34,4 @@ class TemporaryFolder {
     base::Path path_;
 };
 
-}  // namespace grape::capi
+}  // namespace grape::storage::directory
