@@ -204,6 +204,10 @@ bench_tenants() {
     run_with_package bench/large/tenants.py "$@"
 }
 
+bench_copies() {
+    run_with_package bench/large/copies.py "$@"
+}
+
 bench_scale() {
     run_with_package bench/large/scale.py "$@"
 }

@@ -68,6 +68,8 @@ usage: ./dev COMMAND [OPTION...]
                        measure the import, index, searches and updates of 100 million small vectors
   bench multi          compare searches of multi-vectors with Qdrant Edge
   bench tables         compare the import of a Parquet file with LanceDB, and measure its memory
+  bench copies [--points N]
+                       measure backups, branches, snapshot files and the restore of missing points
   bench tenants [--points N] [--cold]
                        compare the search of a tenant with that of a collection of its size
   bench calls          measure the time of a search call in each language
