@@ -47,7 +47,7 @@ class MissingPoints {
     uint64_t points_max_ = 1000;                 // of a request
     std::optional<std::set<std::string>> tags_;  // of the target's shard keys, if it can have any
     // Only the user knows the placement of a deleted key, and whether it is wanted.
-    std::set<std::string> deleted_tags_;
+    std::set<std::string> deleted_keys_;  // in JSON
     uint64_t restored_ = 0;
 };
 
@@ -88,7 +88,7 @@ Result<std::vector<PointId>> MissingPoints::find_missing(
         if (!tags_ || tags_->contains(tag)) {
             ids.push_back(point.id);
         } else {
-            deleted_tags_.insert(tag);
+            deleted_keys_.insert(json_text(request::key_of(tag)));
         }
     }
     if (ids.empty()) return ids;
@@ -139,10 +139,9 @@ Result<uint64_t> MissingPoints::restore(const request::FilterPtr& filter) {
         GRAPE_ASSIGN(const std::unique_ptr<engine::Database> shard, open());
         GRAPE_TRY(restore_from(*shard, filter));
     }
-    if (deleted_tags_.empty()) return restored_;
+    if (deleted_keys_.empty()) return restored_;
     std::string keys;
-    for (const std::string& tag : deleted_tags_)
-        keys += base::cat(keys.empty() ? "" : ", ", json_text(request::key_of(tag)));
+    for (const std::string& key : deleted_keys_) keys += base::cat(keys.empty() ? "" : ", ", key);
     return Status::make_not_found("restored ", restored_, restored_ == 1 ? " point" : " points",
                                   ", but none of these deleted shard keys: ", keys,
                                   "; create those that you want, and run this again");

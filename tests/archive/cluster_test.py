@@ -171,6 +171,7 @@ def test_a_wrong_deletion_is_undone_while_it_runs(folder, store, is_cluster):
         other = {"location": f"{store.address}?endpoint=http://127.0.0.1:1&cache={folder}/cache"}
         assert node.send("PUT", "/collections/c/snapshots/recover", other).status in (200, 400)
         assert node.count() == 50 and not os.path.exists("cache")
+        upsert(node, "c", [77])  # tells the new shards from those that they replaced
         wanted = wait_for_archive(node, store.address)
         assert node.send("DELETE", "/collections/c").result
         wait_for_archive(node, store.address)

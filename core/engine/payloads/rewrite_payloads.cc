@@ -108,7 +108,7 @@ Result<uint32_t> count_dead(commit::CommitQueue& commit_queue, const CurrentShar
                             size_t part) {
     const snapshot::PayloadState& before = shard.state->payloads;
     const PayloadFile& file = *before.parts()[part].file;
-    const Result<uint32_t> dead = count_dead(file, shard.state->rows);
+    Result<uint32_t> dead = count_dead(file, shard.state->rows);
     if (!dead.ok()) return note_damage(commit_queue, shard, part, dead.status());
     const auto set = [&](commit::StagedCommit&, commit::StagedShard& now) {
         GRAPE_DCHECK(now.state->payloads.parts()[part].file.get() == &file);

@@ -83,7 +83,7 @@ final class Conformance {
                 : call(Database.class, "open", folder.resolve((String) path).toString(), Arguments.options(options))));
     }
 
-    private Object restore(Map<String, Object> arguments) throws Exception {
+    private Object restore(Map<String, Object> arguments) {
         String source = folder.resolve((String) arguments.remove("path")).toString();
         Database target = databases.get(databases.size() - 1);
         Restored restored = (Restored) (arguments.isEmpty() ? call(target, "restore", source)
