@@ -201,7 +201,11 @@ def copies_and_snapshots_leave_room_for_the_log(folder):
             # This is enough for one more copy of the data, but not for two.
             leave_free(snapshots, (512 << 20) + len(snapshot) * 3 // 2)
             assert is_refused(cluster[2].send("POST", "/snapshots"), b"snapshots_path")
+            assert restore(cluster[2], "d", snapshot).result  # It is not unpacked.
+            assert cluster[2].send("DELETE", "/collections/d").result
+            leave_free(snapshots, (512 << 20) + len(snapshot) // 2)
             assert is_refused(restore(cluster[2], "d", snapshot), b"snapshots_path")
+            leave_free(snapshots, (512 << 20) + len(snapshot) * 3 // 2)
 
             def is_refused_by_the_source():
                 leave_free(disk, (128 << 20) + 400_000)  # the log's reserve, and less than the payloads

@@ -132,6 +132,7 @@ ONLY_ON_ONE_SERVER = [
     ("GET", "/collections/keyed/cluster", None),
     ("POST", "/collections/keyed/shards/delete", {"shard_key": 7}),
     ("POST", f"{PLAIN}/changes", {"from_version": 1}),
+    ("POST", f"{NAMED}/copy", {"new_name": "branch"}),
     ("POST", f"{NAMED}/rename", {"new_name": "other"}),
     ("POST", "/erase_deleted", None),
     ("DELETE", "/issues", None),
