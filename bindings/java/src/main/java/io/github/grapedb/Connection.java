@@ -78,7 +78,7 @@ final class Connection {
         byte[] bytes = Native.restore(db, Native.argument(source), new Json().write(options).bytes());
         keepOpenUntilHere();
         Map<String, Object> report = Replies.map(Json.parse(new String(bytes, StandardCharsets.UTF_8)));
-        return new Restored(((List<?>) report.get("collections")).stream().map(String.class::cast).toList(),
+        return new Restored(Lists.map((List<?>) report.get("collections"), String.class::cast),
                 ((Number) report.get("points")).longValue());
     }
 
