@@ -1,6 +1,7 @@
 """Measures backups, branches, snapshot files and the restore of missing points: `./dev bench copies [--points N]`."""
 
 import argparse
+import contextlib
 import shutil
 import statistics
 import tempfile
@@ -24,7 +25,12 @@ def seconds(work: Callable[[], object]) -> float:
 
 def bytes_on_disk(*folders: Path) -> int:
     """Counts a file with several names once."""
-    return sum({path.stat().st_ino: path.stat().st_size for each in folders for path in each.rglob("*")}.values())
+    sizes = {}
+    for path in (path for each in folders for path in each.rglob("*")):
+        with contextlib.suppress(FileNotFoundError):  # The store deletes files in the background.
+            found = path.stat()
+            sizes[found.st_ino] = found.st_size
+    return sum(sizes.values())
 
 
 def measure_backup(db: grapedb.Database, work: Path, title: str) -> None:
