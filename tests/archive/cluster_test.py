@@ -161,7 +161,9 @@ def test_a_wrong_deletion_is_undone_while_it_runs(folder, store, is_cluster):
         assert "exists; add --replace" in grape(*words, code=5)
         assert grape(*words, "--missing") == "restored 50 points\n" and live(node) == wanted
         grape(*words, "--replace")
-        assert wait_for_archive(node, store.address) == wanted
+        assert live(node) == wanted
+        upsert(node, "c", [66])  # tells the new shards from those that they replaced
+        wait_for_archive(node, store.address)
         grape(*words, "--as", "old c")
         assert node.count("old%20c") == 50
         for location in (store.address + "2", folder, "s3://"):
@@ -170,8 +172,8 @@ def test_a_wrong_deletion_is_undone_while_it_runs(folder, store, is_cluster):
         # The client cannot choose the store.
         other = {"location": f"{store.address}?endpoint=http://127.0.0.1:1&cache={folder}/cache"}
         assert node.send("PUT", "/collections/c/snapshots/recover", other).status in (200, 400)
-        assert node.count() == 50 and not os.path.exists("cache")
-        upsert(node, "c", [77])  # tells the new shards from those that they replaced
+        assert node.count() == 51 and not os.path.exists("cache")
+        upsert(node, "c", [77])
         wanted = wait_for_archive(node, store.address)
         assert node.send("DELETE", "/collections/c").result
         wait_for_archive(node, store.address)
