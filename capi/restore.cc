@@ -8,6 +8,7 @@
 #include "capi/requests.h"
 #include "core/request/json_object.h"
 #include "core/request/validate.h"
+#include "storage/objects/digests.h"
 
 namespace grape::capi {
 
@@ -128,7 +129,8 @@ Result<uint64_t> Restore::carry_out(const Step& step) const {
     return info.ok() ? info->find("points_count")->as_unsigned() : 0;
 }
 
-// Nothing changes unless all collections can be restored.
+// Checks all names before it restores the first collection. A later failure leaves the earlier
+// collections restored.
 Result<std::string> Restore::run() {
     std::vector<std::string> names = {wish_.collection.value_or("")};
     if (!wish_.collection) {
@@ -214,18 +216,8 @@ Result<JsonValue> result_of_rest(int http_status, std::string_view body) {
                          : base::cat("the server answers with the HTTP status ", http_status));
 }
 
-std::string escape_for_url(std::string_view text) {
-    constexpr std::string_view kDigits = "0123456789ABCDEF";
-    std::string out;
-    for (const char each : text) {
-        const auto byte = static_cast<uint8_t>(each);
-        out += {'%', kDigits[byte >> 4], kDigits[byte & 15]};
-    }
-    return out;
-}
-
 std::string collection_path(std::string_view name) {
-    return "/collections/" + escape_for_url(name);
+    return "/collections/" + storage::objects::escape_for_url(name);
 }
 
 }  // namespace grape::capi

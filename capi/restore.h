@@ -18,7 +18,6 @@ base::Result<base::JsonValue> send_rest(const Call& call, const char* method,
 // The same for a reply of the REST API.
 base::Result<base::JsonValue> result_of_rest(int http_status, std::string_view body);
 std::string collection_path(std::string_view name);
-std::string escape_for_url(std::string_view text);
 
 // Adds the points of `from` that match `filter`, which may be null, and whose ids `to` lacks.
 // Returns their number.

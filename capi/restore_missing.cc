@@ -1,5 +1,5 @@
-// Restores the points that a collection lacks. Only ids are compared, so only those points are
-// read.
+// Restores the points that a collection lacks. It compares ids, and reads the payloads and vectors
+// of the missing points alone.
 #include <algorithm>
 #include <set>
 
@@ -103,7 +103,7 @@ Result<std::vector<PointId>> MissingPoints::find_missing(
 
 // A point that was written meanwhile stays as it is.
 Status MissingPoints::insert(engine::backup::CopiedPoints points) {
-    for (reply::ReplyPoint& point : points) point.version = 0;  // leaves it out
+    for (reply::ReplyPoint& point : points) point.version = 0;  // omitted in the JSON
     GRAPE_TRY(send_json(call_, "upsert_points", to_,
                         "\"update_mode\":\"insert_only\",\"points\":" + json_text(points))
                   .status());

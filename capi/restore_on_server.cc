@@ -6,6 +6,7 @@
 #include "core/base/system/memory.h"
 #include "storage/directory/snapshot_file.h"
 #include "storage/directory/temporary_folder.h"
+#include "storage/objects/digests.h"
 
 namespace grape::capi {
 
@@ -27,7 +28,7 @@ Result<bool> writes_archive(shared::Session& server, const std::string& address)
 }
 
 std::string query_of(const ServerRestore& restore) {
-    return base::cat("from_collection=", escape_for_url(restore.from),
+    return base::cat("from_collection=", storage::objects::escape_for_url(restore.from),
                      restore.replaces ? "" : "&replace=false");
 }
 
